@@ -401,6 +401,18 @@ tests:
         eval_time: 30m
         exp_samples: [{ labels: '{alertname="InterlockFeedForked"}', value: 1 }]
 
+  - name: InterlockFeedForked, before the first scrape
+    interval: 10m
+    input_series:
+      - { series: 'interlock_equivocations_total{job="interlock", instance="acme"}', values: '_x3 1x150' }
+      - { series: 'interlock_last_equivocation_timestamp_seconds{job="interlock", instance="acme"}', values: '_x3 1500x150' }
+    alert_rule_test:
+      - { alertname: InterlockFeedForked, eval_time: 25h }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{ labels: '{alertname="InterlockFeedForked"}', value: 1 }]
+
   - name: InterlockLateFlags
     interval: 1m
     input_series:

@@ -342,8 +342,10 @@ groups:
           runbook: docs/guides/troubleshooting.md#accept-held-records
 
       - alert: InterlockFeedForked
-        # Stays for a day, so that somebody sees it.
-        expr: increase(interlock_equivocations_total[1d]) > 0
+        # Stays for a day, so that somebody sees it. `increase` cannot see a fork from before a leader's first scrape.
+        expr: >-
+          increase(interlock_equivocations_total[1d]) > 0
+          or time() - interlock_last_equivocation_timestamp_seconds < 86400
         labels: { severity: warning }
         annotations:
           summary: "A member has signed two different records with one number"

@@ -168,10 +168,9 @@ impl ApprovalsService {
             entries: Vec::new(),
         };
         let preview = self.write.preview(write, WriteMode::Preview).await?;
-        approval.effect = preview
-            .result
-            .is_ok()
-            .then(|| self.effect(&preview.effect, false));
+        let after = self.with_store(self.store.with_changes(preview.state.changes));
+        let effect = preview.result.is_ok().then_some(preview.effect);
+        approval.effect = after.effect_on_person(effect, false).await;
         Ok(())
     }
 

@@ -55,6 +55,7 @@ impl Diagnose for NotCounted {
             Self::NoEffect(NoEffect::Expired) => Code::WouldEndLiveFlag.into(),
             Self::NoEffect(NoEffect::Repaid) => Code::CaseRepaid.into(),
             Self::NoEffect(NoEffect::Upheld) => Code::DisputeUpheld.into(),
+            Self::NoEffect(NoEffect::Blocked) => Code::CaseBlocked.into(),
             Self::NoEffect(NoEffect::Recorded) => Code::AlreadyRecorded.into(),
             Self::NoEffect(NoEffect::Erased) => Code::LoanErased.into(),
             Self::NoEffect(NoEffect::Replaced) => Code::FlagReplaced.into(),
@@ -230,7 +231,7 @@ pub(crate) enum Tolerated {
     /// An identity number starts with a label, such as PAN, that is read as a country.
     MisreadLabel,
     /// A device id is a default value or the hash of one.
-    HashedPlaceholder,
+    PlaceholderDevice,
 }
 
 impl Diagnose for Tolerated {
@@ -239,7 +240,7 @@ impl Diagnose for Tolerated {
             Self::Identifier(id_type) => ContainsIdentifier(*id_type)
                 .diagnostic()
                 .with("accepted", true),
-            Self::HashedPlaceholder => Code::DeviceNotCounted.into(),
+            Self::PlaceholderDevice => Code::DeviceNotCounted.into(),
             Self::MisreadLabel => Code::IdentifierCountry
                 .with("id_type", IdType::IdNumber)
                 .with("fault", "LABEL"),

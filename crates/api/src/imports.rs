@@ -58,8 +58,10 @@ impl Imports for ImportsService {
     ) -> Reply<v1::NoteRefusedRowsResponse> {
         Caller::require()?;
         let request = call.into_inner();
+        let loans = request.loans.into_iter();
+        let loans: Vec<_> = loans.map(|it| (it, request.as_of)).collect();
         self.0
-            .note_refusals(&request.loans, &request.unchanged_loans, Some(request.rows))
+            .note_refusals(&loans, &request.unchanged_loans, Some(request.rows))
             .await?;
         Ok(Response::new(v1::NoteRefusedRowsResponse {}))
     }

@@ -20,7 +20,7 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{ListEdition, LoanRow, measure};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    EffectSummary, ListPart, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
+    ListPart, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
 use interlock_node_transport::system::threads::run_batch;
 use interlock_record::Time;
@@ -98,7 +98,7 @@ impl ValidationNotes {
 /// The writer's answer to a committed or previewed batch.
 struct BatchResult {
     reported: LoansReported,
-    effect: Option<EffectSummary>,
+    effect: Option<v1::EffectSummary>,
     /// Set only for the preview of a single report.
     needs_approval: Option<bool>,
 }
@@ -189,7 +189,7 @@ impl LoansService {
                     Box::pin(self.preview_absent(edition, complete.absent)).await?;
                 return Ok(v1::ReportLoansResponse {
                     list: Some(list),
-                    effect: effect.map(|it| self.effect(&it, measures_hidden)),
+                    effect,
                     ..self.early_response(Vec::new(), measures_hidden)
                 });
             }
@@ -299,10 +299,11 @@ impl LoansService {
 
     /// Has the writer store the reports, and sign the statements that follow from them.
     async fn commit_batch(&self, origin: &Origin, batch: LoanBatch) -> Result<BatchResult, Status> {
+        let measures_hidden = !Caller::require()?.may_look_up();
         let (reported, effect) = self.write.commit(origin, Write::Loans(batch)).await?;
         Ok(BatchResult {
             reported,
-            effect,
+            effect: self.effect_on_person(effect, measures_hidden).await,
             needs_approval: None,
         })
     }
@@ -319,9 +320,11 @@ impl LoansService {
             effect,
             state,
         } = self.write.preview(Write::Loans(batch), mode).await?;
+        let after = self.with_store(self.store.with_changes(state.changes));
+        let measures_hidden = !Caller::require()?.may_look_up();
         Ok(BatchResult {
             reported: self.outcome(result)?,
-            effect: Some(effect),
+            effect: after.effect_on_person(Some(effect), measures_hidden).await,
             needs_approval: is_single.then_some(state.needs_approval),
         })
     }
@@ -380,7 +383,7 @@ impl LoansService {
             quota,
             reads_details: true,
             needs_approval: result.needs_approval,
-            effect: result.effect.map(|it| self.effect(&it, measures_hidden)),
+            effect: result.effect,
             list: None,
         }
     }

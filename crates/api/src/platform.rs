@@ -11,7 +11,6 @@ mod place_token;
 pub(super) mod preview_recall;
 pub(super) mod protect;
 mod stream_lookup;
-mod suppressed_measure;
 mod watch_customers;
 mod watch_decisions;
 mod watch_people;
@@ -258,7 +257,7 @@ impl Platform for PlatformService {
         counted.explain(&mut answer, request.at.map(|_| at));
         logged.answered(
             self.now(),
-            answer.decision.iter().map(|decision| decision.apply),
+            answer.decision.iter().filter_map(|it| it.result),
         );
         answer.freshness = Some(freshness);
         answer.borrower.iter_mut().for_each(remove_reporters);
@@ -302,7 +301,9 @@ impl Platform for PlatformService {
         let past = request.at.map(|_| at);
         let answer =
             read_store(move || this.notice(&borrower, (&counted, past), at, language)).await?;
-        logged.answered(self.now(), answer.borrower.iter().map(|part| part.measure));
+        let result =
+            |it: &v1::BorrowerPart| it.reported_measure.map_or(it.measure, |own| own.measure);
+        logged.answered(self.now(), answer.borrower.iter().map(result));
         Ok(Response::new(answer))
     }
 
@@ -312,7 +313,7 @@ impl Platform for PlatformService {
         let borrower = match request.subject.as_mut() {
             None => None,
             subject => {
-                self.resolve((subject, None), Usage::Write, &mut violations)
+                self.resolve((subject, None), Usage::Read, &mut violations)
                     .await?
             }
         };
@@ -345,7 +346,7 @@ impl Platform for PlatformService {
         let filtered_by_borrower = request.borrower.is_some();
         let borrower = match (request.subject.as_mut(), request.borrower.as_mut()) {
             (None, None) => None,
-            fields => self.resolve(fields, Usage::Write, &mut violations).await?,
+            fields => self.resolve(fields, Usage::Read, &mut violations).await?,
         };
 
         let ids = requests::statement_ids(&request.statements, &mut violations);

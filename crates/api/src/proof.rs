@@ -181,14 +181,13 @@ impl ProofService {
         let entry = journal_row(&self.store, event)?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
         let evidence = self.evidence(&profile)?;
-        let (deciding, decision) = self
-            .decide(borrower, &profile, Timing::InForce, self.now())
-            .overall(&evidence);
+        let person = self.decide(borrower, &profile, Timing::InForce, self.now());
+        let (deciding, decision) = self.result(&person, &evidence)?;
         Ok((
             of_entry
                 .filter(|tag| profile.subjects().contains(tag))
                 .unwrap_or(deciding),
-            decision.apply,
+            decision.result().into(),
         ))
     }
 

@@ -70,7 +70,7 @@ impl WriteContext {
             .publish_response(statements, published, self.writer.last_commit())
             .await?;
         let answer = response.get_mut();
-        answer.effect = effect.map(|it| self.effect(&it, answer.measures_hidden));
+        answer.effect = self.effect_on_person(effect, answer.measures_hidden).await;
         Ok(response)
     }
 

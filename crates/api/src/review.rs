@@ -242,6 +242,7 @@ pub fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
         }),
         group: facts.group,
         requested: facts.requested,
+        withdrawn: facts.withdrawn,
         effect: facts.effect.as_ref().map(crate::responses::effect::to_wire),
         approved_by: facts.approved_by.unwrap_or_default(),
         assignment: facts

@@ -73,11 +73,11 @@ pub(crate) fn note(gap: Option<Gap>) -> Option<Gap> {
 pub(crate) fn note_input(input: Tolerated) {
     static IDENTIFIER: Once = Once::new();
     static MISREAD_LABEL: Once = Once::new();
-    static HASHED_PLACEHOLDER: Once = Once::new();
+    static PLACEHOLDER_DEVICE: Once = Once::new();
     let logged = match input {
         Tolerated::Identifier(_) => &IDENTIFIER,
         Tolerated::MisreadLabel => &MISREAD_LABEL,
-        Tolerated::HashedPlaceholder => &HASHED_PLACEHOLDER,
+        Tolerated::PlaceholderDevice => &PLACEHOLDER_DEVICE,
     };
     logged.call_once(|| {
         tracing::warn!("{} (logged once)", sentence(&input.diagnostic()));
@@ -108,7 +108,7 @@ mod tests {
         let stale = DiagnosticCode::AnswerMayBeStale;
         let gap = Gap::OldPepper(1);
         let label = Tolerated::MisreadLabel;
-        let device = Tolerated::HashedPlaceholder;
+        let device = Tolerated::PlaceholderDevice;
         let ((), headers) = collect(async {
             note_incomplete(stale);
             note(Some(gap));

@@ -2,6 +2,8 @@
 
 use std::ffi::OsString;
 use std::future::Future;
+use std::pin::pin;
+use std::time::Duration;
 
 use anyhow::Context as _;
 use clap::error::ErrorKind;
@@ -10,6 +12,7 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_client::NodeAddress;
 use tokio::runtime;
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::oneshot;
 
 use crate::client::{NODE_OPTION, ask_by_default};
 use crate::commands::{
@@ -184,22 +187,37 @@ fn asks_a_node(program: &clap::Command, matches: &ArgMatches) -> bool {
 pub(crate) fn block_on(
     command: impl Future<Output = anyhow::Result<Exit>>,
 ) -> anyhow::Result<Exit> {
+    const TIME_TO_YIELD: Duration = Duration::from_millis(500);
+    const INTERRUPTED: &str = "interrupted";
+
     let runtime = runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
         .context("cannot start the runtime")?;
     runtime.block_on(async {
         let mut terminate = signal(SignalKind::terminate()).context("cannot wait for SIGTERM")?;
-        let stop = async {
+        let mut interrupt = signal(SignalKind::interrupt()).context("cannot wait for SIGINT")?;
+        let (stop, stopped) = oneshot::channel();
+        // A command that reads a large file does not yield, so it cannot be dropped in time.
+        let watchdog = tokio::spawn(async move {
             tokio::select! {
-                _ = tokio::signal::ctrl_c() => {}
+                _ = interrupt.recv() => {}
                 _ = terminate.recv() => {}
             }
-        };
-        tokio::select! {
+            let _ = stop.send(());
+            tokio::time::sleep(TIME_TO_YIELD).await;
+            say_as_program(INTERRUPTED);
+            std::process::exit(Exit::Interrupted as i32);
+        });
+
+        // Pinned, so that its clean-up begins only after the watchdog has ended.
+        let command = pin!(command);
+        let result = tokio::select! {
             done = command => done,
-            () = stop => Err(Failure::new(Exit::Interrupted, "interrupted").into()),
-        }
+            _ = stopped => Err(Failure::new(Exit::Interrupted, INTERRUPTED).into()),
+        };
+        watchdog.abort();
+        result
     })
 }
 

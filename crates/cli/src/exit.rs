@@ -6,6 +6,7 @@ use std::io::{self, Write as _};
 use clap::error::ErrorKind;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::printable;
+use interlock_i18n::{Language, Message};
 use interlock_rules::text::FileError;
 use interlock_tables::FileErrors;
 
@@ -113,6 +114,13 @@ pub(crate) fn say(text: &str) {
     let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Nobody can be told that stderr is closed.
     let _ = writeln!(io::stderr(), "{}", printable(&line));
+}
+
+/// Says a warning, if there is one.
+pub(crate) fn warn_of(warning: Option<Message>) {
+    if let Some(warning) = warning {
+        say(&format!("warning: {}", warning.text(Language::English)));
+    }
 }
 
 /// As [`say`], after the program's name, which a JSON log leaves out.

@@ -4,6 +4,8 @@ use interlock_wire::v1;
 
 use crate::{Client, Error, Rpc};
 
+const SMALLEST_DEFAULT_PAGE: u32 = 50;
+
 /// A request whose response comes in pages.
 pub trait Paged: Rpc {
     /// The request for the page after `page`, unless that was the last.
@@ -24,6 +26,35 @@ impl Client {
             client: self.clone(),
             request: Some(request),
         }
+    }
+}
+
+/// A list whose pages may be short or empty, because the node reads only so many rows for each.
+pub(crate) trait Sparse: Paged {
+    fn limit(&mut self) -> &mut u32;
+    fn count(page: &Self::Response) -> usize;
+    /// Puts the items of `earlier` before those of `page`.
+    fn prepend(page: &mut Self::Response, earlier: Self::Response);
+}
+
+impl Client {
+    /// One page, which is short only if the list ends with it.
+    pub(crate) async fn full_page<Q: Sparse>(&self, mut request: Q) -> Result<Q::Response, Error> {
+        let wanted = match *request.limit() {
+            0 => SMALLEST_DEFAULT_PAGE,
+            limit => limit,
+        };
+        let mut page = self.call(&request).await?;
+        while let Some(mut next) = request.after(&page) {
+            let count = u32::try_from(Q::count(&page)).unwrap_or(u32::MAX);
+            if count >= wanted {
+                break;
+            }
+            *next.limit() = wanted - count;
+            let earlier = std::mem::replace(&mut page, self.call(&next).await?);
+            Q::prepend(&mut page, earlier);
+        }
+        Ok(page)
     }
 }
 
@@ -54,6 +85,31 @@ macro_rules! paged {
 
 paged!(page_token = next_page_token: GetFlagsRequest, ListFlagsRequest, ListCustomersRequest, ListHeldRequest);
 paged!(page = next_page: ListApprovalsRequest, ListImportsRequest, ListQueueRequest, ListLocalRequest, ListDisputesRequest);
+
+macro_rules! sparse {
+    ($($request:ident.$items:ident),+) => {$(
+        impl Sparse for v1::$request {
+            fn limit(&mut self) -> &mut u32 {
+                &mut self.limit
+            }
+
+            fn count(page: &Self::Response) -> usize {
+                page.$items.len()
+            }
+
+            fn prepend(page: &mut Self::Response, earlier: Self::Response) {
+                page.$items.splice(..0, earlier.$items);
+            }
+        }
+    )+};
+}
+
+sparse!(
+    ListQueueRequest.items,
+    ListLocalRequest.subjects,
+    ListDisputesRequest.disputes,
+    ListFlagsRequest.flags
+);
 
 impl Paged for v1::ListActivityRequest {
     fn after(&self, page: &v1::ListActivityResponse) -> Option<Self> {

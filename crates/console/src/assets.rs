@@ -10,7 +10,10 @@ const STYLE: &str = concat!(
     include_str!("../assets/files.css"),
     include_str!("../assets/network.css"),
 );
-const SCRIPT: &str = include_str!("../assets/console.js");
+const SCRIPT: &str = concat!(
+    include_str!("../assets/console.js"),
+    include_str!("../assets/forms.js"),
+);
 const ICON: &str = include_str!("../assets/icon.svg");
 
 /// Changes with the assets. Their URLs contain it, so browsers may cache them for ever.

@@ -13,6 +13,8 @@ use crate::{filters, problem, words};
 #[template(path = "effect.html")]
 pub(crate) struct EffectSummary {
     measures: Vec<ChangeView>,
+    /// Replaces the change of one person's measure, if our loan system applies a more severe one.
+    own: Option<Message>,
     /// Why there are no measures.
     absence: Option<Message>,
     warnings: Vec<Message>,
@@ -24,10 +26,17 @@ impl EffectSummary {
         let mut warnings = Vec::new();
         warnings.extend(effect.no_effect.then(|| msg!(ui_effect_nothing)));
         warnings.extend(effect.partial.then(|| msg!(ui_effect_partial)));
+        let mut measures = effect.measures;
+        let own = effect.own_measure.map(|own| {
+            let name = |measure| msg!(ui_measure, measure);
+            let otherwise = measures.pop().map(|it| name(it.to));
+            msg!(ui_effect_own, measure = name(own), otherwise)
+        });
         let absence = if effect.measures_hidden {
             Some(msg!(ui_effect_hidden))
         } else {
-            (effect.measures.is_empty() && warnings.is_empty()).then(|| msg!(ui_effect_no_changes))
+            (measures.is_empty() && own.is_none() && warnings.is_empty())
+                .then(|| msg!(ui_effect_no_changes))
         };
         warnings.extend(effect.warnings.iter().filter_map(|it| {
             let remarks = Remarks::single(&it.why, it.why_diagnostic.as_ref());
@@ -36,7 +45,8 @@ impl EffectSummary {
             Some(msg!(ui_effect_warning, why, count))
         }));
         Self {
-            measures: effect.measures,
+            measures,
+            own,
             absence,
             warnings,
         }
@@ -68,6 +78,7 @@ impl EffectSummary {
         );
         Self {
             measures: Vec::new(),
+            own: None,
             absence: None,
             warnings: vec![warning],
         }
@@ -79,7 +90,7 @@ impl EffectSummary {
             self.measures.clear();
         }
         self.absence = None;
-        (!self.measures.is_empty() || self.has_warnings()).then_some(self)
+        (!self.measures.is_empty() || self.own.is_some() || self.has_warnings()).then_some(self)
     }
 
     pub(crate) const fn has_warnings(&self) -> bool {
@@ -100,6 +111,7 @@ impl EffectSummary {
         let changes = changes.map(|changes| msg!(ui_effect_changes, changes));
         changes
             .into_iter()
+            .chain(self.own)
             .chain(self.warnings)
             .fold(notice, |first, next| msg!(ui_sentences, first, next))
     }

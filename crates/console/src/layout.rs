@@ -89,6 +89,8 @@ impl Section {
 pub(crate) enum Tone {
     Done,
     Warning,
+    /// A warning on a form that was not carried out. The page's script fills the form in again.
+    Refused,
 }
 
 /// The notice for the session's next page.
@@ -116,9 +118,15 @@ pub(crate) struct Status<'a> {
 }
 
 impl Layout<'_> {
+    /// Where the page can be opened again. For the answer to a form, that is the form.
+    fn path(&self) -> &str {
+        let path = self.staff.path.as_ref().or(self.staff.form_path.as_ref());
+        path.map_or(self.current.path(), |it| sign_in::local_path(it))
+    }
+
     /// Where the page's script goes when the session ends.
     fn sign_in_path(&self) -> String {
-        sign_in::after_end(self.staff.path.as_deref().unwrap_or(self.current.path()))
+        sign_in::after_end(self.path())
     }
 }
 

@@ -57,6 +57,8 @@ pub(crate) struct Staff {
     pub is_node_reachable: bool,
     /// The requested path and query, if they can be requested again.
     pub path: Option<String>,
+    /// Otherwise the page of the form that was sent.
+    pub form_path: Option<String>,
     /// How often the page asks for its status.
     pub status_interval: Duration,
     member_names: BTreeMap<String, String>,
@@ -85,6 +87,14 @@ impl Staff {
         self.token
             .roles()
             .any(|role| roles.contains(&role) || roles.contains(&subset(role)))
+    }
+
+    /// The person, as requests and the work list name them.
+    pub(crate) fn name(&self) -> &str {
+        match self.token.person.as_str() {
+            "" => &self.token.name,
+            person => person,
+        }
     }
 
     /// Refuses a person who has none of these roles.
@@ -163,6 +173,7 @@ impl Staff {
             country,
             is_node_reachable: true,
             path: path.map(ToString::to_string),
+            form_path: page_of(request).filter(|_| !is_get),
             status_interval: app.sessions.status_interval(),
             member_names: caller.member_names,
         })

@@ -27,6 +27,15 @@ pub(crate) fn manual_action(
     )
 }
 
+/// The name of an audit entry's action.
+pub(crate) fn act(act: &str, is_withdrawn: bool) -> Message {
+    if is_withdrawn {
+        msg!(ui_request_withdrawn)
+    } else {
+        msg!(report_act, act)
+    }
+}
+
 pub(crate) fn reason(reason: Reason) -> Message {
     msg!(report_reason, reason)
 }

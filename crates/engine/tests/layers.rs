@@ -39,6 +39,7 @@ const LAYERS: &[&str] = &[
     "member::mailbox",
     "member::acts",
     "member::customers",
+    "member::placeholders",
     "member::loans",
     "member::writes",
     "member::trim",

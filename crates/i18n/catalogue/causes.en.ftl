@@ -215,6 +215,14 @@ cause_future_arrears = the arrears cannot begin after the date of this import
     .staff = if these are due dates, choose that under “Days overdue are counted from”
 cause_loan_age = this is read as the age of the loan, not of its arrears
 cause_other_date = the row is dated more than a day away from the date of this import
+cause_own_day = { $count ->
+        [one] one row is
+       *[other] { $count } rows are
+    } reported as of the day before, because the file gives that day
+    .advice = to use --as-of for all rows, add --trust-as-of
+cause_scaled_twice = the number format { $format } only shows these amounts divided, so the column's unit would make them too large
+    .advice = give the column the unit 1 under [units] in the map, or store the amounts as they are shown
+    .staff = set this column’s unit to “As written”, or store the amounts as they are shown
 cause_other_month = the row is dated more than a month away from the date of this import
 cause_no_loan_date = expected the loan date, to record the activity
 cause_unread_grant = this loan date is unclear and is left out
@@ -238,7 +246,7 @@ cause_small_arrears = this column is only checked, so even trivial arrears are f
     .advice = to apply min_overdue_amount, assign overdue_amount in a map
     .staff = to apply your minimum, choose the columns of the overdue amount
 cause_charges_added = interest and penalties from other columns are added, because this may not include them
-cause_doubtful_unit = this may not be in yuan, so the amounts are not sent
+cause_doubtful_unit = this may be in another currency or unit, so the amounts are not sent
     .staff = put the unit in the column’s title
 cause_partial_amount = this is unclear or may not be all that is overdue, so it is not sent
 cause_unclear_amount = this amount is unclear and is left out
@@ -295,6 +303,7 @@ cause_waiting = waiting for room in the quota or the daily limit
 cause_relief = its withdrawals and cures do not wait
 cause_history_added = added to the loan's history
 advice_later_as_of = if this row is newer, import it with a later --as-of
+advice_due_today = if your system shows an instalment as overdue on its due date, set zero_days = "due_today" in a map
 advice_time_of_day = if both are true, add a time of day to --as-of
 cause_borrower_changed = this loan was reported for another borrower before: sending it withdraws everything about that person's loan as a mistake. If this is the same person with a new document, send both documents once instead
 cause_moves_loan = this loan number is somebody else's
@@ -311,7 +320,7 @@ cause_details_differ = its amounts and buyer are not sent, because the stored re
     .staff = to replace it, mark the list as a correction
 cause_bad_buyer = its amounts and buyer are not sent, because the buyer is not accepted
     .staff = it is too long, or contains an identifier
-cause_same_day = it would end a flag or a running loan, but a report from later on the same day is stored
+cause_same_day = it would change a flag or end a running loan, but a report from later on the same day is stored
     .advice = if this row is newer, add a time of day to --as-of, such as T18:00
     .staff = if this row is newer, go back and add a time of day to the date of the list
 cause_still_counts = its status says that it is not a loan, but you have reported this loan, and it still counts

@@ -73,7 +73,10 @@ diagnostic_no_weight =
         [yes] the policy gives these arrears no weight
        *[no] it supports no measure: the policy gives flags like this one no weight
     }
-diagnostic_no_flag_to_cure = nothing matched: this member has no open case on this borrower
+diagnostic_case_blocked = not flagged: this case has lost a dispute, so only a person with a new notice can flag its borrower again
+    .advice = take the case out of the job; if you have new facts, notify the borrower, and raise the flag with a person's token and that notice (--notice-ref)
+    .staff = if you have new facts, send the borrower a new notice, and enter its reference
+diagnostic_no_flag_to_cure = nothing matched: this member has no open case on this borrower that the policy lets this kind of cure lower
 diagnostic_no_matching_case = nothing matched this case number, so nothing was lifted; still open: { CASES($cases) }
 diagnostic_no_cure_rule = nothing was lifted: the policy gives this cure no effect
 diagnostic_still_flagged = withdrawn, but a later flag had replaced it

@@ -68,7 +68,10 @@ diagnostic_no_weight =
         [yes] 按现行策略，该逾期不计分
        *[no] 按现行策略，此类标记不计分，因此不会触发措施
     }
-diagnostic_no_flag_to_cure = 没有匹配的标记：本机构对该借款人没有未了结的业务
+diagnostic_case_blocked = 未标记：这笔业务的异议已成立或已逾期未答复，只有工作人员凭新的告知才能再次标记该借款人
+    .advice = 请从定时任务中移除这笔业务；如有新的事实，请先告知借款人，再用个人令牌和该告知编号（--notice-ref）提交标记
+    .staff = 如有新的事实，请重新告知借款人，并填写新的告知编号
+diagnostic_no_flag_to_cure = 没有匹配的标记：本机构对该借款人没有按现行策略适用此类修复的未了结业务
 diagnostic_no_matching_case = 该业务编号没有匹配的标记，未解除任何措施；尚未了结的有：{ CASES($cases) }
 diagnostic_no_cure_rule = 未解除任何措施：按现行策略，此类修复不起作用
 diagnostic_still_flagged = 已撤回，但该标记此前已被更新的标记取代

@@ -117,6 +117,7 @@ diagnostic_loan_below_minimum = not flagged: the overdue amount is below this no
     .advice = see min_overdue_amount
     .staff = an earlier flag ends
 diagnostic_loan_sold_to_member = the buyer is a member, so this loan's flags for arrears stay only as history: the debt is unflagged until the buyer reports it
+diagnostic_loan_sold_after_dispute = this loan has lost a dispute: it stays blocked under a new number of yours, but another buyer does not know of that unless you tell it
 diagnostic_loan_flag_continues =
     { KNOWN($buyer) ->
         [yes] { $buyer ->

@@ -116,6 +116,7 @@ diagnostic_loan_below_minimum = 未标记：逾期金额低于本节点设定的
     .advice = 参见 min_overdue_amount
     .staff = 原有标记解除
 diagnostic_loan_sold_to_member = 受让方是成员机构，这笔借款的逾期标记仅保留为历史记录；在受让方报送之前，这笔债务没有标记
+diagnostic_loan_sold_after_dispute = 这笔借款的异议已成立或已逾期未答复：在本机构改用新编号后仍不会被标记；如转让给其他机构，请告知受让方
 diagnostic_loan_flag_continues =
     { KNOWN($buyer) ->
         [yes] { $buyer ->

@@ -629,18 +629,6 @@ explain_note_incomplete = This result may be incomplete: { $problem }.
 ## The pages of `interlock report`. Borrowers and auditors read them, so English uses plain words
 ## instead of API names. Times are in the node's time zone.
 
-report_measure =
-    { $measure ->
-        [NONE] No restriction
-        [OBSERVE] Monitoring
-        [REVIEW] Ask for proof
-        [REDUCE_LIMIT] Reduced limit
-        [ZERO_LIMIT] Zero limit
-        [FREEZE] No new drawdown
-        [LOCK] No credit
-        [CLOSE] Account closed
-       *[other] { $measure }
-    }
 report_reason =
     { $reason ->
         [OVERDUE] Overdue payment
@@ -1405,6 +1393,7 @@ demo_locks =
 demo_console_preparing = Playing four months of synthetic borrowers through five lenders' nodes...
 demo_console_links = Open a link to sign in. Use a private window to be two people at once.
 demo_console_examples = Borrowers to search for:
+demo_console_warning = Today warns that flags are held. That is part of the story: a lender has sent too many at once.
 demo_console_end = The Consortium page shows a new lock every 20 seconds. Ctrl-C stops the demo and deletes its data.
 demo_lender_1 = Larkspur Credit
 demo_lender_2 = Bluefinch Finance

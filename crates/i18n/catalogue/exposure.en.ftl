@@ -107,6 +107,7 @@ exposure_period =
         [yes] Since { $since }, expected until { $until }
        *[no] Since { $since }
     }
+exposure_own = Our loan system’s own decision. Without it: { $measure }
 exposure_decided = By the policy: { $measure }. { $because }.
 exposure_announced = Announced, not yet in force: { $measure }
 exposure_lenders =

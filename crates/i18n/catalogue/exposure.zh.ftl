@@ -98,6 +98,7 @@ exposure_period =
         [yes] { $since } 起，预计至 { $until }
        *[no] { $since } 起
     }
+exposure_own = 本机构信贷系统自行作出的决定。若无此项：{ $measure }
 exposure_decided = 策略决定：{ $measure }（{ $because }）
 exposure_announced = 已预告，尚未生效：{ $measure }
 exposure_lenders =

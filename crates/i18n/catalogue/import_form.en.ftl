@@ -17,11 +17,12 @@ ui_import_ask_term =
     }
 ui_import_ask_setting =
     { $setting ->
-        [DATE_FORMAT] Do dates begin with the day or the month?
+        [DATE_FORMAT] In which order do dates have the day, the month and the year?
         [DECIMAL_MARK] Is the decimal mark a point or a comma?
         [AMOUNT_UNIT] What unit are the amounts in?
         [DAYS_APPLY_TO] Some repaid loans have days overdue. To which loans do the days apply?
         [DAYS_SINCE] The days overdue are counted from a date. Which date is it?
+        [ZERO_DAYS] Some loans have an overdue amount, but 0 days overdue. What does that mean?
         [RUNNING_LOANS] Should other lenders count the running loans? That needs each borrower's consent.
         [COMPLETE_LIST] Will each file have every outstanding loan of its kind, late or not? A loan that it then lacks for seven days ends, so each such list needs its own map.
         [APPLIED_MEASURE] What do you do because of an overdue loan alone? If you would lend the borrower nothing more, that is a lock.

@@ -20,6 +20,10 @@ unprotected =
             [one] one loan
            *[other] { $count } loans
         } were refused, so other lenders do not learn of those arrears or repayments.
+        [UNFINISHED_IMPORT] { $count ->
+            [one] One import has
+           *[other] { $count } imports have
+        } not been finished, so some rows have had no effect.
         [UNCONFIRMED_LIST] Too many loans have left a complete list at once. { $count ->
             [one] One of them keeps
            *[other] { $count } of them keep

@@ -8,6 +8,7 @@ unprotected =
         [BRAKE] { $count } 项措施被批量暂缓，人工审核之前不会执行。
         [MISSING_REPORTS] { $count } 笔未结清贷款近期没有上报，其他机构无法得知新的逾期和还款。
         [REFUSED_REPORTS] 至少 { $count } 笔贷款的上报被拒绝，其他机构无法得知其逾期和还款。
+        [UNFINISHED_IMPORT] { $count } 次导入尚未完成，部分行未生效。
         [UNCONFIRMED_LIST] 全量清单中一次消失的贷款过多。其中 { $count } 笔在重新出现或经人工确认之前继续计入。
         [ABSENT_LOANS] { $count } 笔逾期贷款已不在全量清单中，但没有上报最终状态。{ KNOWN($deadline) ->
             [yes] 如不上报真实状态，其标记将自 { $deadline } 起终止。

@@ -609,18 +609,6 @@ explain_note_incomplete = 结果可能不完整：{ $problem }。
 ## The pages of `interlock report`. Borrowers and auditors read them, so English uses plain words
 ## instead of API names. Times are in the node's time zone.
 
-report_measure =
-    { $measure ->
-        [NONE] 无限制
-        [OBSERVE] 观察
-        [REVIEW] 补充证明
-        [REDUCE_LIMIT] 降额
-        [ZERO_LIMIT] 额度清零
-        [FREEZE] 暂停提款
-        [LOCK] 锁定
-        [CLOSE] 关闭
-       *[other] { $measure }
-    }
 report_reason =
     { $reason ->
         [OVERDUE] 还款逾期
@@ -1358,6 +1346,7 @@ demo_locks = 锁定 { $count } 次
 demo_console_preparing = 正在五家机构的节点上回放虚构借款人四个月的情况……
 demo_console_links = 打开链接即可登录。如需同时以两人身份登录，请使用无痕窗口。
 demo_console_examples = 可以查询这些借款人：
+demo_console_warning = “今日”页面会提示有标记被暂扣，这是演示情节的一部分：某家机构一次报送了过多标记。
 demo_console_end = “联盟”页面每 20 秒出现一次新的锁定。按 Ctrl-C 结束演示并删除数据。
 demo_lender_1 = 云杉信贷
 demo_lender_2 = 青禾消费金融

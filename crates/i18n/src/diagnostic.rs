@@ -70,19 +70,18 @@ fn value(kind: Kind, text: &str, zone: &TimeZone) -> Option<Value> {
 }
 
 fn time(text: &str, zone: &TimeZone) -> Option<Message> {
-    if *zone == TimeZone::UTC {
-        return Some(Message::verbatim(text));
-    }
     let local = text
         .parse::<Timestamp>()
         .ok()?
         .to_zoned_datetime(zone.clone());
-    let format = if local.offset().is_zero() {
-        "%FT%TZ"
+    let exact = if *zone == TimeZone::UTC {
+        text.to_owned()
+    } else if local.offset().is_zero() {
+        local.strftime("%FT%TZ").to_string()
     } else {
-        "%FT%T%:::z"
+        local.strftime("%FT%T%:::z").to_string()
     };
-    Some(Message::verbatim(local.strftime(format).to_string()))
+    Some(Message::time(exact, local.strftime("%F %R").to_string()))
 }
 
 fn offset(ahead_micros: i64) -> Message {

@@ -40,6 +40,11 @@ enum Content {
         description: String,
     },
     Sentence(Box<Message>),
+    /// A time as it can be pasted into a command, and as a sentence for staff has it.
+    Time {
+        exact: String,
+        readable: String,
+    },
     List {
         items: Vec<Message>,
         separator: Box<Message>,
@@ -107,6 +112,10 @@ impl Message {
                 }
             }
             Content::Verbatim(text) => *text = change(text),
+            Content::Time { exact, readable } => {
+                *exact = change(exact);
+                *readable = change(readable);
+            }
             Content::Described {
                 message,
                 description,
@@ -127,7 +136,8 @@ impl Message {
     pub(crate) fn render(&self, language: Language, remedy: Option<&str>) -> String {
         match &self.0 {
             Content::Entry { key, arguments } => render_entry(key, arguments, language, remedy),
-            Content::Verbatim(text) => text.clone(),
+            Content::Time { readable, .. } if remedy == Some(STAFF) => readable.clone(),
+            Content::Verbatim(text) | Content::Time { exact: text, .. } => text.clone(),
             Content::Described { description, .. } if remedy == Some(ADVICE) => description.clone(),
             Content::Described { message, .. } => message.render(language, remedy),
             Content::Sentence(clause) => clause.sentence(language),
@@ -145,6 +155,10 @@ impl Message {
             message: Box::new(self),
             description,
         })
+    }
+
+    pub(crate) const fn time(exact: String, readable: String) -> Self {
+        Self(Content::Time { exact, readable })
     }
 
     pub(crate) const fn entry(key: &'static str, arguments: Vec<(&'static str, Value)>) -> Self {

@@ -28,6 +28,7 @@ pub use error::{IdentifierError, NumberFault};
 pub use free_text::{find_identifier, find_identifier_in, has_id_number};
 pub use national::{has_misread_label, marked_as_bvn};
 pub use placeholders::{BadPlaceholder, Placeholders};
+pub use schemes::is_masked_pan;
 
 /// The first version of the consortium's rules under which capitals do not make another device of a hexadecimal number.
 const HEXADECIMAL_DEVICES_SINCE: u32 = 2;

@@ -45,7 +45,8 @@ pub use header::Header;
 pub use identifier::{
     BadPlaceholder, Country, IdentifierError, Normalised, NumberFault, Placeholders,
     UnknownCountry, find_identifier, find_identifier_in, has_card_check_digit, has_id_number,
-    has_misread_label, marked_as_bvn, may_be_foreign_mobile, normalise, normalise_in,
+    has_misread_label, is_masked_pan, marked_as_bvn, may_be_foreign_mobile, normalise,
+    normalise_in,
 };
 pub use ids::{
     BadId, ConsortiumId, Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId,

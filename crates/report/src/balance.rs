@@ -35,6 +35,15 @@ impl Balance {
     pub(crate) fn rounded(self) -> String {
         grouped((self.0 + UNIT / 2) / UNIT)
     }
+
+    /// The whole amount for a reader, so that a column adds up. A fraction has at least two decimals.
+    pub(crate) fn exact(self) -> String {
+        let whole = grouped(self.0 / UNIT);
+        match self.to_string().split_once('.') {
+            Some((_, decimals)) => format!("{whole}.{decimals:0<2}"),
+            None => whole,
+        }
+    }
 }
 
 impl fmt::Display for Balance {

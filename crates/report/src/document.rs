@@ -162,7 +162,7 @@ impl Cell {
     pub(crate) fn measure(measure: Term<Measure>) -> Self {
         Self {
             badge: Some(measure),
-            ..Self::words(msg!(report_measure, measure))
+            ..Self::words(msg!(ui_measure, measure))
         }
     }
 

@@ -1,7 +1,8 @@
 //! Reads the streams of the `Reports` service, and says where their data came from.
 
-use interlock_client::view::{ReadinessView, time};
+use interlock_client::view::{ReadinessView, member_list, time};
 use interlock_client::{Client, Error, Messages, Rpc, Time, v1};
+use interlock_i18n::{Message, msg};
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::TimeZone;
 use serde::Serialize;
@@ -26,6 +27,9 @@ pub struct Source {
     pub data_lost: bool,
     /// Whether the node is in simulated mode.
     pub simulated: bool,
+    /// The names of the members that the node has not heard from recently.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub members_unheard: Vec<String>,
     /// The signed-in account, which a printable report names. The caller sets it.
     #[serde(skip)]
     pub account: Option<String>,
@@ -100,6 +104,13 @@ impl<M: Part> Parts<M> {
 }
 
 impl Source {
+    /// The warning for a report on today's measures, if members' latest reports may be missing. A degraded
+    /// node has its own warning.
+    pub fn unheard(&self) -> Option<Message> {
+        let names = member_list(&self.members_unheard).filter(|_| self.readiness.ready)?;
+        Some(msg!(ui_members_out_of_contact, names))
+    }
+
     /// The node's time zone.
     pub const fn zone(&self) -> &TimeZone {
         &self.zone
@@ -132,6 +143,7 @@ impl TryFrom<v1::ReportSource> for Source {
             member_name: source.member_name,
             data_lost: source.data_lost,
             simulated: source.simulated,
+            members_unheard: source.members_unheard,
             account: None,
         })
     }

@@ -134,13 +134,7 @@ fn meanings(language: Language) -> Option<Message> {
         return None;
     }
 
-    let meaning = |measure| {
-        msg!(
-            sim_meaning,
-            measure,
-            meaning = msg!(report_measure, measure)
-        )
-    };
+    let meaning = |measure| msg!(sim_meaning, measure, meaning = msg!(ui_measure, measure));
     let meanings = Measure::ALL[1..].iter().copied().map(meaning);
     Message::list(meanings, msg!(separator_semicolon))
 }

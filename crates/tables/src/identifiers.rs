@@ -1,7 +1,8 @@
 //! The columns of identifiers: their titles, and their values.
 
 use interlock_record::{
-    Country, IdType, IdentifierError, has_card_check_digit, marked_as_bvn, normalise, normalise_in,
+    Country, IdType, IdentifierError, has_card_check_digit, is_masked_pan, marked_as_bvn,
+    normalise, normalise_in,
 };
 
 use crate::cell::{is_placeholder, plain_number};
@@ -448,6 +449,7 @@ pub fn is_masked(value: &str) -> bool {
     // A CURP has an X for each letter that a name lacks.
     let is_curp = || normalise_in(Country::MEXICO, IdType::IdNumber, value, 1).is_ok();
     value.contains(['*', '●', '•', '×'])
+        || is_masked_pan(&value.trim_start_matches("IND ").to_ascii_uppercase())
         || (["xxxx", "XXXX", "####"].iter().any(|it| value.contains(it))
             && !is_hashed(value)
             && !is_curp())

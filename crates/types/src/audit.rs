@@ -101,6 +101,9 @@ pub struct AuditFacts {
     /// A change of owner, as the API's message `Assignment`. The engine never reads it.
     #[prost(bytes = "vec", optional, tag = "21")]
     pub assignment: Option<Vec<u8>>,
+    /// Whether a request was rejected by the person who made it.
+    #[prost(bool, tag = "22")]
+    pub withdrawn: bool,
 }
 
 impl AuditRow {

@@ -32,6 +32,16 @@ pub fn identifier_in(text: &str) -> Option<IdType> {
     find_in_runs(text, identifier_of)
 }
 
+/// As [`identifier_in`], for a loan number or a customer reference that is to be shown. Serial numbers often
+/// begin with a date, as no card or identity number does, and would otherwise match by chance.
+pub fn identifier_in_reference(reference: &str) -> Option<IdType> {
+    find_in_runs(reference, |run| {
+        // A longer one has room for a date and an identity number.
+        let is_serial = run.starts_with("20") && run.len() < 26;
+        identifier_of(run).filter(|_| !is_serial)
+    })
+}
+
 fn find_in_runs(text: &str, find: impl Fn(&str) -> Option<IdType>) -> Option<IdType> {
     let narrow: Vec<char> = text.chars().map(narrowed).collect();
     [Gaps::End, Gaps::Bridge]

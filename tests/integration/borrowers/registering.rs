@@ -119,7 +119,7 @@ async fn an_easing_action_follows_only_while_a_document_is_kept() {
         "review exempt --greatest OBSERVE",
         "review override --measure OBSERVE",
     ] {
-        import(acme, "C-1,,USA910239248,13912345678", "");
+        import(acme, "C-1,932682198501010017,,13912345678", "");
         cli(acme, &[action, C1, "--until 1d --by li --why test"]);
         let done = import(acme, "C-1,11010519491231002X,,13912345678", "");
         assert!(
@@ -128,7 +128,7 @@ async fn an_easing_action_follows_only_while_a_document_is_kept() {
         );
         assert_applies(acme, C1, "LOCK");
     }
-    import(acme, "C-1,,USA910239248,", "");
+    import(acme, "C-1,932682198501010017,USA910239248,", "");
     import(acme, "C-1,11010519491231002X,USA910239248,", "");
     import(acme, "C-1,11010519491231002X,,", "");
     assert_applies(acme, C1, "OBSERVE");
@@ -178,11 +178,9 @@ async fn a_lock_does_not_move_to_a_phone_that_another_customer_has() {
         "",
     );
     set_override(acme, C1, "LOCK");
-    let done = import(acme, "C-1,,,13912345678", "");
-    assert!(
-        done.stderr.contains("no longer applies to this customer"),
-        "{done:?}"
-    );
+    import(acme, "C-1,,,13912345678", "");
+    assert_applies(acme, C1, "LOCK");
+    import(acme, "C-1,,,13912345678", "--correction");
     assert_applies(acme, "--customer C-2", "NONE");
 }
 

@@ -89,3 +89,17 @@ impl Lender {
         cli(self.node(), "", "customers import customers.csv").expect("a valid list");
     }
 }
+
+#[tokio::test]
+async fn manual_actions_are_listed_whole_among_many_customers() {
+    let acme = Lender::start("auto", "").await;
+    let rows = (0..5_000).map(|it| format!("C-{it},device-{it}\n"));
+    acme.register(&format!("reference,device\n{}", rows.collect::<String>()));
+    for customer in 0..12 {
+        let terms = "--measure REVIEW --until 2090-02-01 --by li --why test";
+        acme.run(&format!("review override --customer C-{customer} {terms}"));
+    }
+
+    let listed = acme.run("review local");
+    assert_eq!(listed["subjects"].as_array().map(Vec::len), Some(12));
+}

@@ -1,10 +1,17 @@
 //! A dispute in whose scope nothing counts is no open work, and misses no deadline.
 
+use interlock_record::{
+    FeedHead, Statement, VerifiedRecord, Withdraw, WithdrawCause, statement_id,
+};
 use interlock_wire::v1;
 use serde_json::json;
 
 use super::Lender;
 use super::copies::{DATES, WHO, overview, report, text};
+use crate::eventually;
+use crate::support::calls::tag;
+use crate::support::consortium::Consortium;
+use crate::support::hostile::{feed, harm, record, records};
 use crate::support::metrics::metric;
 use crate::support::process::reserve_address;
 
@@ -101,4 +108,52 @@ async fn a_listed_dispute_follows_registrations_expiry_and_its_answer() {
 
     acme.run(&format!("dispute resolve {flag} --outcome UPHELD"));
     assert_eq!(acme.run("dispute list")["disputes"], json!([]));
+}
+
+#[tokio::test]
+async fn a_dispute_waits_again_once_a_fork_voids_the_withdrawal_of_its_flag() {
+    let consortium = Consortium::start(&["acme", "bolt", "mallory"], 2).await;
+    let acme = &consortium.nodes[0];
+    let key = consortium.traitor().key;
+    let seal = |head: &FeedHead, statement| {
+        record(
+            head,
+            &key,
+            consortium.context(feed("mallory", 1)),
+            statement,
+        )
+    };
+    let stream = consortium.meet(acme).await;
+    let send = async |record: &VerifiedRecord| {
+        stream
+            .send(Some(records(&[record.signed().encode()])))
+            .await;
+    };
+    let expect_moot = async |expected: bool| {
+        eventually("the list follows", async || {
+            let listed = acme.ask("dispute list").success();
+            let is_moot = listed["disputes"][0]["moot"] == true;
+            (is_moot == expected)
+                .then_some(())
+                .ok_or(listed.to_string())
+        })
+        .await;
+    };
+
+    let flagged = seal(&FeedHead::empty(), harm(tag(1)));
+    let statement = statement_id(&flagged.id(), 0);
+    send(&flagged).await;
+    eventually("the flag can be disputed", async || {
+        let opened = acme.ask(&format!("dispute open {statement}"));
+        (opened.code == Some(0)).then_some(()).ok_or(opened.stderr)
+    })
+    .await;
+
+    let head = FeedHead::empty().next(&flagged).expect("it is the first");
+    let cause = WithdrawCause::Error;
+    let withdrawal = Statement::Withdraw(Withdraw { statement, cause }).encode();
+    send(&seal(&head, withdrawal.expect("it is valid"))).await;
+    expect_moot(true).await;
+    send(&seal(&head, harm(tag(2)))).await;
+    expect_moot(false).await;
 }

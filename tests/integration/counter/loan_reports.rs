@@ -3,6 +3,8 @@
 use interlock_node_transport::system::clock::now;
 use interlock_wire::v1::{self, DiagnosticCode, Outcome};
 
+use super::drawdowns::{ask, drawdown};
+use super::rings::{DEVICE, WRITTEN_OFF, users};
 use super::{Backing, Rig, about, all_sent, check, found, open_disputes, report, resolve};
 use crate::importing::{day, person};
 use crate::support::approvals::owner;
@@ -139,4 +141,42 @@ async fn conceding_a_dispute_warns_if_the_flags_stay() {
     assert!(arrears().await.is_some());
     report(acme, 4, "REPORTED_IN_ERROR");
     assert_eq!(arrears().await, None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_loan_that_another_call_has_shared_sends_its_default() {
+    let rig = Rig::new(found(1), Backing::Memory).run().await;
+    let acme = rig.node(0);
+    for who in 1..=3 {
+        check(acme, who, &DEVICE).await;
+        let recorded = format!("activity record --kind GRANTED --case-ref L-{who}");
+        about(acme, who, &recorded);
+    }
+    all_sent(acme).await;
+
+    for who in 1..=3 {
+        let reported = format!(
+            "loan report L-{who} --as-of {} --status {WRITTEN_OFF}",
+            now()
+        );
+        about(acme, who, &reported);
+    }
+    all_sent(acme).await;
+    assert_eq!(users(acme).await, Some((3, 1, 3)));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_settled_loan_is_refused_before_the_counter_knows_of_that() {
+    let mut rig = Rig::new(found(1), Backing::Memory).run().await;
+    report(rig.node(0), 1, "CURRENT");
+    all_sent(rig.node(0)).await;
+
+    rig.stop_counter().await;
+    report(rig.node(0), 1, "SETTLED");
+    let request = v1::CheckDrawdownRequest {
+        allow_unknown_counts: true,
+        ..drawdown(1, &[])
+    };
+    let answer = ask(rig.node(0), request).await;
+    assert_eq!(answer.err().as_deref(), Some("NO_SUCH_ENTRY"));
 }

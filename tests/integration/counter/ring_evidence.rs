@@ -421,12 +421,10 @@ async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
             (Measure::None, vec![None; 4])
         );
     }
-    about(acme, 0, "activity dispute --shared --device default");
-    assert_eq!(open_disputes(acme).await, [], "there is no link to dispute");
-    acme.ask(&format!(
+    let alone = acme.ask(&format!(
         "activity check --device default --case-ref A-2 {CONSENT}"
-    ))
-    .success();
+    ));
+    assert!(alone.stderr.contains("placeholder"), "{alone:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -184,8 +184,8 @@ async fn an_earlier_list_says_that_it_adds_history() {
     for option in [" --dry-run", ""] {
         let done = import(acme, &format!("{LIST} @31{option}"), list);
         assert_eq!(
-            (rows(&done), counts(&done, ["changes"])),
-            ((0, [1, 0, 0, 0]), [1])
+            (rows(&done), counts(&done, ["changes", "others"])),
+            ((0, [1, 0, 0, 0]), [0, 1])
         );
         assert!(
             done.stderr.contains("added to the loan's history"),

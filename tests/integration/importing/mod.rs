@@ -10,6 +10,7 @@ mod entries;
 mod life;
 mod loans;
 mod maps;
+mod meanings;
 mod quota;
 mod restores;
 mod sharing;

@@ -8,7 +8,7 @@ use interlock_engine::ledger::rows::RefusalKey;
 use interlock_record::Span;
 use interlock_wire::{timestamp, v1};
 
-use super::{Lender, back_up};
+use super::{Lender, back_up, fresh_conditions};
 use crate::importing::person;
 use crate::support::approvals::owner;
 use crate::support::doctor::doctor_output;
@@ -259,4 +259,59 @@ async fn a_missing_backup_is_listed_and_reports_are_missed_after_35_days_by_defa
 
     lender.wait(32 * 24 + 1).await;
     lender.expect(&[("MISSING_REPORTS", 5)]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn repeating_an_older_report_does_not_answer_a_refusal() {
+    let lender = Lender::start_with(None, |_| {}).await;
+    let yesterday = lender.current([1]);
+    assert_eq!(lender.send(&yesterday).await, 0);
+    lender.wait(24).await;
+
+    assert_eq!(lender.send(&lender.without_notice(1..2)).await, 1);
+    assert_eq!(lender.send(&yesterday).await, 0);
+    lender.expect(&[("REFUSED_REPORTS", 1)]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn old_reports_that_are_resent_after_a_restore_are_still_old() {
+    let mut lender = Lender::start_with(None, |_| {}).await;
+    lender.setup.back_up(0).await;
+    let last_night = lender.current(0..5);
+    assert_eq!(lender.send(&last_night).await, 0);
+    lender.wait(48).await;
+
+    lender.setup.restore(0).await;
+    assert_eq!(lender.send(&last_night).await, 0);
+    let conditions = fresh_conditions(lender.node()).await;
+    assert_eq!(
+        conditions.get("MISSING_REPORTS"),
+        Some(&5),
+        "{conditions:?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_import_that_was_left_open_is_listed_until_a_later_one_finishes() {
+    let lender = Lender::start().await;
+    let file = v1::ImportFile {
+        kind: v1::ImportKind::Loans.into(),
+        name: "night.csv".to_owned(),
+        digest: vec![1; 32],
+        items: 5_000,
+        ..Default::default()
+    };
+    let start = v1::StartImportRequest {
+        file: Some(file),
+        items_root: vec![2; 32],
+        map_confirmed: true,
+        ..Default::default()
+    };
+    lender.backend.call(&start).await.expect("it starts");
+    lender.expect(&[]).await;
+
+    lender.wait(2).await;
+    lender.expect(&[("UNFINISHED_IMPORT", 1)]).await;
+    assert_eq!(lender.import(&[("L-1", 1, "0", "")], "--yes"), Some(0));
+    lender.expect(&[]).await;
 }

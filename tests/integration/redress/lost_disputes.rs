@@ -160,7 +160,10 @@ async fn a_blocked_loan_shows_the_lenders_own_measure_until_it_is_lifted() {
     acme.on("01-03").await;
     acme.run(&format!("dispute resolve {flag} --outcome UPHELD"));
     acme.on("01-04").await;
-    acme.notice(&[UNLESS, "no restriction"], &[OWN_LOCK]);
+    acme.notice(
+        &[UNLESS, OWN_LOCK, "as we reported it on 2090-01-01"],
+        &["no restriction"],
+    );
 
     let node = &acme.0.nodes[0];
     report(node, "L-1", "01-04", &overdue(98, "LOCK"));
@@ -196,7 +199,7 @@ async fn a_blocked_loan_shows_the_lenders_own_measure_until_it_is_lifted() {
     );
 
     for (time, is_locked) in [
-        ("01-03T12", false),
+        ("01-03T12", true),
         ("01-04T12", true),
         ("01-05T12", false),
         ("01-06T12", true),

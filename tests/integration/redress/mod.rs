@@ -3,6 +3,7 @@
 
 mod activity;
 mod arrears;
+mod blocked_cases;
 mod disputes;
 mod lost_disputes;
 mod notices;

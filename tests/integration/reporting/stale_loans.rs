@@ -271,7 +271,7 @@ async fn a_blocked_loan_is_named_until_it_is_reinstated() {
     command(bolt, &format!("dispute open {id} --ground WRONG_DETAILS"));
     consortium.agreed().await;
     command(acme, &format!("dispute resolve {id} --outcome UPHELD"));
-    assert_findings(acme, "DISPUTED_LOANS", &[]);
+    assert_findings(acme, "DISPUTED_LOANS", &["dispute: blocked"]);
 
     advance(&consortium, 50).await;
     let api = acme.api();

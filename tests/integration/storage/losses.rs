@@ -275,8 +275,8 @@ async fn a_node_on_a_full_disk_answers_and_takes_writes_once_there_is_room() {
         (Code::ResourceExhausted, "DISK_FULL")
     );
     let person = format!("--id-number {}", crate::importing::person(1));
-    acme.ask(&format!("activity check {person} --case-ref A-1 {CONSENT}"))
-        .success();
+    let checked = acme.ask(&format!("activity check {person} --case-ref A-1 {CONSENT}"));
+    assert_eq!(checked.success()["complete"], false);
     bolt.raise(flag(tag(3), Severity::High)).await;
     assert_eq!(
         acme.decision(tag(1)).await.announced(),

@@ -68,8 +68,11 @@ pub(crate) fn approvals_of(
 
     let mut approvals = Vec::new();
     for row in &rows {
-        // The items of a change may be about other people.
-        let mut approval = context.request(row, caller, 0)?;
+        let mut approval = context.request(row, caller, 1)?;
+        // Of several items, any may be about another person.
+        if let Some(change) = approval.change.as_mut().filter(|it| it.item_count > 1) {
+            change.items.clear();
+        }
         if !approval.own && !caller.has_any(&[Role::Review]) {
             let may_see = approval
                 .change
@@ -171,7 +174,7 @@ pub(crate) fn add_pending_answers(
 fn could_repeat(caller: &Caller, change: &v1::PendingChange) -> bool {
     match change.act.as_str() {
         "DISPUTE" | RESOLVE => caller.has_any(&[Role::Dispute]),
-        "WITHDRAW" => caller.has_any(&[Role::Flag]),
+        "WITHDRAW" | "FLAG_RAISED" | "LOAN_REINSTATED" => caller.has_any(&[Role::Flag]),
         _ => false,
     }
 }

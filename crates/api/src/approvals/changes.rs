@@ -62,12 +62,8 @@ pub(super) fn pending_change(
         items.push(item);
     }
 
-    let act = match &items[..] {
-        [only] if count == 1 && only.term == REINSTATEMENT => "LOAN_REINSTATED".to_owned(),
-        _ => write.map_or_default(|it| it.name()),
-    };
     let change = v1::PendingChange {
-        act,
+        act: write.map_or_default(|it| it.name()),
         items,
         item_count: u32::try_from(count).unwrap_or(u32::MAX),
         imported: import.flatten().map(|it| context.import(it)).transpose()?,

@@ -35,7 +35,7 @@ pub(crate) struct PersonDecision<'a> {
     pub profile: &'a Profile,
     gap: Option<Gap>,
     view: Arc<OwnView>,
-    at: Time,
+    pub at: Time,
 }
 
 /// The decision on one tag, for one person.
@@ -218,6 +218,7 @@ impl<'a> PersonDecision<'a> {
             apply: self.apply(),
             removed: row.is_none(),
             outdated: row.is_some_and(|row| peppers.is_outdated(row)),
+            result: None,
         }
     }
 

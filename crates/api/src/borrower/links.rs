@@ -1,44 +1,40 @@
 //! Which identifiers of a check the counter links to the applicant, and under which of the applicant's tags.
 
-use interlock_engine::local::{IdentifierTags, Profile};
-use interlock_record::{SubjectTag, Time};
+use interlock_engine::local::IdentifierTags;
+use interlock_record::{IdType, IdentifierError, SubjectTag, Time};
 use interlock_wire::counter::WINDOW_DAYS;
 use interlock_wire::v1;
 
 use super::super::ReadContext;
-use super::{Borrower, Resolver};
-use crate::diagnostics::Tolerated;
+use super::{Applicant, Borrower, Resolver};
+use crate::diagnostics::{SubjectError, Tolerated};
 use crate::warning;
 
-impl ReadContext {
-    /// Whether it is a phone, card or device whose users are counted.
-    pub(crate) fn is_linkable(&self, identifier: &IdentifierTags) -> bool {
-        !identifier.may_be_document() && !self.peppers.is_hashed_placeholder(identifier.current)
-    }
-}
-
-/// Warns of hashed placeholders, and adds them without counts: backends expect an entry for each device.
-pub(crate) fn add_hashed_placeholders(
-    context: &ReadContext,
-    profile: &Profile,
+/// Warns of the placeholders among an applicant's devices, and adds them without counts: backends expect an
+/// entry for each device.
+pub(crate) fn add_placeholder_devices(
+    applicant: &Applicant,
     shared: &mut Vec<v1::SharedIdentifier>,
 ) {
-    for (index, given) in (0..).zip(&profile.identifiers[..profile.given]) {
-        if !given.may_be_document() && !context.is_linkable(given) {
-            warning::note_input(Tolerated::HashedPlaceholder);
-            let windows = WINDOW_DAYS.map(|it| v1::SharedWindow {
-                days: it.into(),
-                counts: None,
-            });
-            let id_type = v1::IdType::Device.into();
-            let windows = windows.into();
-            shared.push(v1::SharedIdentifier {
-                index,
-                id_type,
-                windows,
-                review: false,
-            });
-        }
+    for (index, entry) in (0..).zip(&applicant.entries) {
+        let Some(SubjectError::Identifier(IdentifierError::Placeholder {
+            id_type: IdType::Device,
+        })) = entry.problem
+        else {
+            continue;
+        };
+
+        warning::note_input(Tolerated::PlaceholderDevice);
+        let windows = WINDOW_DAYS.map(|it| v1::SharedWindow {
+            days: it.into(),
+            counts: None,
+        });
+        shared.push(v1::SharedIdentifier {
+            index,
+            id_type: v1::IdType::Device.into(),
+            windows: windows.into(),
+            review: false,
+        });
     }
     shared.sort_by_key(|it| it.index);
 }

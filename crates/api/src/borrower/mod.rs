@@ -12,6 +12,8 @@ mod links;
 mod names;
 mod references;
 mod resolver;
+mod result;
+mod suppressed_measure;
 
 use std::collections::BTreeMap;
 
@@ -29,7 +31,7 @@ pub(super) use self::applicant::{Applicant, decide_applicant};
 pub(crate) use self::attributes::FirstRecord;
 pub(super) use self::attributes::without_activity;
 pub(super) use self::decision::{PersonDecision, TagDecision, Timing};
-pub(super) use self::links::{add_hashed_placeholders, backdated_tag};
+pub(super) use self::links::{add_placeholder_devices, backdated_tag};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
 use super::{ReadContext, read_store};

@@ -30,6 +30,18 @@ pub(crate) enum Usage {
     Write,
     /// Also the type and current tag of each identifier, to record a flag or an activity.
     Record,
+    /// As `Record`, but a placeholder will do, to end what was recorded before it was listed as one.
+    End,
+}
+
+impl Usage {
+    const fn needs_real_identifier(self) -> bool {
+        matches!(self, Self::Write | Self::Record)
+    }
+
+    const fn needs_types(self) -> bool {
+        matches!(self, Self::Record | Self::End)
+    }
 }
 
 /// Resolves the names of one request, under the charter in force when it arrived.
@@ -195,7 +207,7 @@ impl Resolver {
             Some(Ok(Identifier {
                 placeholder: Some(error),
                 ..
-            })) if usage != Usage::Read => (".identifier.value", error.into()),
+            })) if usage.needs_real_identifier() => (".identifier.value", error.into()),
             Some(Ok(identifier)) => return Some(self.of_identifiers(vec![identifier])),
             Some(Err(invalid)) => invalid,
             None => ("", SubjectError::Missing),
@@ -259,7 +271,7 @@ impl Resolver {
         for (index, identifier) in given.identifiers.drain(..).enumerate() {
             let at = |below| format!("{field}.identifiers[{index}]{below}");
             match self.read_identifier(identifier) {
-                Ok(it) if usage == Usage::Record && it.tags.id_type.is_none() => {
+                Ok(it) if usage.needs_types() && it.tags.id_type.is_none() => {
                     violations.add(at(".id_type"), "required with a tag, but not given");
                 }
                 Ok(identifier) => read.push(identifier),
@@ -276,7 +288,7 @@ impl Resolver {
             .any(|identifier| identifier.placeholder.is_none())
         {
             read.retain(|identifier| identifier.placeholder.is_none());
-        } else if usage != Usage::Read
+        } else if usage.needs_real_identifier()
             && let Some(error) = &read[0].placeholder
         {
             violations.add_coded(format!("{field}.identifiers[0].value"), error);
@@ -355,11 +367,11 @@ impl Resolver {
             .then_some(Gap::OutdatedCustomer);
         let preferred: Option<IdType> = identifiers.first().and_then(|first| first.id_type);
 
-        match (usage, outdated, preferred) {
-            (Usage::Record, Some(gap), _) if self.required.lacks_current(row) => {
+        match (usage.needs_types(), outdated, preferred) {
+            (true, Some(gap), _) if self.required.lacks_current(row) => {
                 violations.add_coded(field, &gap);
             }
-            (Usage::Record, _, None) => violations.add_coded(field, &SubjectError::UntypedCustomer),
+            (true, _, None) => violations.add_coded(field, &SubjectError::UntypedCustomer),
             _ => {
                 let missing = self.missing_pepper.map(Gap::OldPepper);
                 let gap = warning::note(outdated.or(missing));

@@ -5,9 +5,10 @@ use std::iter::once;
 
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ManualAction, Profile, TagRows};
+use interlock_engine::replica::WriteWarning;
 use interlock_i18n::Language;
 use interlock_node::access::Caller;
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{Cure, CureKind, Statement, SubjectTag, Time};
 use interlock_wire::v1::Role;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
@@ -135,11 +136,10 @@ impl CaseworkService {
 
         if let Some(explanation) = &mut case.explanation {
             explanation.freshness = Some(freshness);
-            let apply = explanation
-                .decision
-                .as_ref()
-                .map_or(0, |decision| decision.apply);
-            self.summaries.views.log(logged, view, apply, at);
+            let result = explanation.decision.as_ref().and_then(|it| it.result);
+            self.summaries
+                .views
+                .log(logged, view, result.unwrap_or_default(), at);
         }
         Ok(case)
     }
@@ -165,7 +165,10 @@ impl CaseworkService {
             decision.attributes = self.attributes(&self.store, &profile, at)?.map(Box::new);
             let references = profile.customers.keys();
             decision.customers = references
-                .map(|it| person.of_customer(it, &self.required_peppers()))
+                .map(|it| v1::CustomerDecision {
+                    result: decision.result,
+                    ..person.of_customer(it, &self.required_peppers())
+                })
                 .collect();
             // A phone, card or device can look unrestricted while its customer is locked, so list its customers.
             if decision.customers.is_empty() {
@@ -189,6 +192,7 @@ impl CaseworkService {
             audit_head,
             preferred_identifier: preferred_identifier(borrower, &evidence),
             notice_required: self.needs_notice,
+            identity_check_helps: self.identity_check_helps(&profile, at)?,
             issuers: issuers
                 .into_iter()
                 .map(|it| (it.to_string(), self.reporter(it)))
@@ -207,6 +211,22 @@ impl CaseworkService {
             | keep_latest(&mut case.activities, |it| it.observed_at)
             | keep_latest(&mut case.loans, |it| it.reported_at);
         Ok((case, search))
+    }
+
+    fn identity_check_helps(&self, profile: &Profile, at: Time) -> Result<bool, LedgerError> {
+        use WriteWarning::{NoCureRule, NothingMatched};
+        let Some(preferred) = profile.identifiers.first() else {
+            return Ok(false);
+        };
+        let cure = Statement::Cure(Cure {
+            subject: preferred.current,
+            kind: CureKind::IdentityVerified,
+            case_ref: None,
+        });
+        let charters = self.charters.now();
+        let reader = self.evidence_reader(&charters);
+        let warning = reader.warning(&cure, &profile.identifiers, at)?;
+        Ok(!matches!(warning, Some(NoCureRule | NothingMatched(_))))
     }
 
     fn disputable_counts(
@@ -245,7 +265,10 @@ impl CaseworkService {
             let borrower = Borrower::of_customer(reference);
             let profile = self.profile(&borrower)?;
             let person = self.decide(&borrower, &profile, Timing::InForce, at);
-            Ok(person.of_customer(reference, &self.required_peppers()))
+            Ok(v1::CustomerDecision {
+                result: self.result(&person, &self.evidence(&profile)?)?.1.result,
+                ..person.of_customer(reference, &self.required_peppers())
+            })
         };
         references
             .into_iter()

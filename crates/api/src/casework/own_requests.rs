@@ -100,6 +100,7 @@ impl CaseworkService {
                 decided.push(v1::DecidedRequest {
                     request: Some(visible(audited_request(&this, entry.approval)?, &caller)),
                     outcome: entry.act,
+                    withdrawn: entry.withdrawn,
                     by: if entry.person.is_empty() {
                         entry.by
                     } else {

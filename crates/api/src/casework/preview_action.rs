@@ -84,7 +84,9 @@ impl CaseworkService {
 
         let mut response = v1::PreviewActionResponse {
             needs_approval: state.needs_approval,
-            effect: Some(self.effect(&effect, !caller.may_look_up())),
+            effect: after
+                .effect_on_person(Some(effect), !caller.may_look_up())
+                .await,
             ..Default::default()
         };
         // The write's record can be dated slightly ahead of the clock, and would not count yet at `now`.
@@ -101,10 +103,11 @@ impl CaseworkService {
             let before = decision_on(self, borrower.clone(), now).await?;
             let view = View::new(&caller, &texts, &borrower);
             // A form previews each of its choices, which would fill the look-up log with copies of one entry.
-            if !self.summaries.views.covers(&view, before.apply, now) {
+            let shown = before.result().into();
+            if !self.summaries.views.covers(&view, shown, now) {
                 let subject = std::iter::once(Some(borrower.preferred().current));
                 let logged = self.lookup_log.begin(&caller, texts, subject)?;
-                self.summaries.views.log(logged, view, before.apply, now);
+                self.summaries.views.log(logged, view, shown, now);
             }
             response.before = Some(before);
 

@@ -6,7 +6,7 @@ use interlock_record::{SubjectTag, Time, unhex};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Borrower, Names, PersonEvidence, Timing};
+use super::super::borrower::{Borrower, Names, Timing};
 use super::super::review::pages::{ANY_PAGE, filtered_page};
 use super::super::{CaseworkService, read_store};
 use crate::requests;
@@ -56,7 +56,7 @@ impl CaseworkService {
                         return Ok(None);
                     };
                     let found = this.restriction_of(reference, at)?;
-                    Ok(found.filter(|(_, it)| measure.is_none_or(|measure| it.apply == measure)))
+                    Ok(found.filter(|(_, it)| measure.is_none_or(|measure| it.result == measure)))
                 },
             )
         });
@@ -66,7 +66,7 @@ impl CaseworkService {
             let logged = self
                 .lookup_log
                 .begin(&Caller::require()?, texts, subjects)?;
-            logged.answered(at, found.iter().map(|(_, it)| it.apply));
+            logged.answered(at, found.iter().map(|(_, it)| it.result));
         }
         Ok(v1::ListRestrictedResponse {
             customers: found.into_iter().map(|it| it.1).collect(),
@@ -86,13 +86,14 @@ impl CaseworkService {
             return Ok(None);
         };
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
-        let (_, decision) = person.overall(&PersonEvidence::new());
+        let (_, decision) = self.result(&person, &self.evidence(&profile)?)?;
         let customer = v1::RestrictedCustomer {
             reference: reference.to_owned(),
             apply: decision.apply,
+            result: decision.result().into(),
             because: decision.applied_because,
             since: person.since(&self.settings).map(timestamp),
         };
-        Ok((decision.apply() >= v1::Measure::Review).then_some((preferred.current, customer)))
+        Ok((decision.result() >= v1::Measure::Review).then_some((preferred.current, customer)))
     }
 }

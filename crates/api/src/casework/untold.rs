@@ -171,6 +171,8 @@ fn concerns_borrower(decision: &v1::AuditEntry) -> bool {
         "FLAG_RAISED" | "RECEIPT" | "RESOLVE" => false,
         // A dispute that opens has its own result later.
         "DISPUTE" => decision.act != "APPROVAL_GRANTED",
+        // Nothing has changed for a borrower whose loan stays blocked.
+        "LOAN_REINSTATED" => decision.act == "APPROVAL_GRANTED",
         _ => true,
     }
 }

@@ -26,7 +26,7 @@ impl CustomersPreview {
         Self {
             effect: EffectSummary {
                 people,
-                warnings: Vec::new(),
+                ..EffectSummary::default()
             },
             accounts: Vec::new(),
         }

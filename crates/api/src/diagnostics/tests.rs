@@ -116,7 +116,7 @@ fn of_statements() -> Vec<Diagnostic> {
     );
     let refusals = every!(FlagRefusal: NoAppliedMeasure, WouldLower);
     let no_effect = every!(NoEffect:
-        Repeated, Expired, Repaid, Upheld, Replaced, TakenBack, Older, Recorded, Erased,
+        Repeated, Expired, Repaid, Upheld, Replaced, TakenBack, Older, Recorded, Erased, Blocked,
     );
     let shortfalls = every!(WriteWarning:
         NoCureRule, NothingMatched(Vec::new()), NothingMatched(cases()),
@@ -177,7 +177,7 @@ fn of_input() -> Vec<Diagnostic> {
     [
         diagnose(items),
         diagnose([InvalidItem(Status::invalid_argument("wrong"))]),
-        diagnose(every!(Tolerated: Identifier(id_type), MisreadLabel, HashedPlaceholder)),
+        diagnose(every!(Tolerated: Identifier(id_type), MisreadLabel, PlaceholderDevice)),
         problems,
     ]
     .concat()
@@ -192,7 +192,8 @@ fn of_loans() -> Vec<Diagnostic> {
         ReinstatementNeedsNotice, ReinstatementTooEarly(AT), FlaggedAtNextReport, Reopened(AT),
         UpheldLater(AT), ChangedSince, NotCounted, FlagEnded, RepaidLater(AT), FlaggedLater(AT),
         TooOld, NoCureRule, NoAppliedMeasure, NoWeight, FraudFlagsKept, Simulated, BelowMinimum,
-        SoldToMember, SoldWithoutBuyer, SoldToOutsider, HistoryOverQuota(None),
+        SoldToMember, SoldWithoutBuyer, SoldToOutsider, SoldAfterDispute,
+        HistoryOverQuota(None),
         HistoryOverDailyLimit, LaterFlagStands(AT), LaterReportsVoided(AT), OtherBorrower,
         Voided(AT), NotPast(AT), DocumentKept(AT), DocumentRemoved, DocumentWaits,
         LaterFlagEnded(AT), FlaggedAfterSale(AT), HistoryIncomplete(AT), DisputeMoot(AT),

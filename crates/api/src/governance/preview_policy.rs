@@ -97,7 +97,9 @@ impl Preview {
             customers.add(measures, &reference);
         }
         let unjudged = self.comparison.borrowers.unjudged;
+        let has_customers = self.context.writer.last_report().customers.total() > 0;
         let caveats = [
+            (!has_customers).then_some(ReviewCaveat::NoCustomers),
             self.context.uses_counter().then_some(ReviewCaveat::Counter),
             (unjudged > 0).then_some(ReviewCaveat::UnjudgedApplicants(unjudged)),
             self.comparison.borrowers.changed_checks(),

@@ -55,6 +55,7 @@ pub(crate) fn diagnostic(caveat: LoanCaveat, groups: u32) -> Diagnostic {
         LoanCaveat::Simulated => Code::LoanSimulated.into(),
         LoanCaveat::BelowMinimum => Code::LoanBelowMinimum.into(),
         LoanCaveat::SoldToMember => Code::LoanSoldToMember.into(),
+        LoanCaveat::SoldAfterDispute => Code::LoanSoldAfterDispute.into(),
         LoanCaveat::HistoryOverQuota(_) => Code::LoanHistoryWaits.with("limit", "QUOTA"),
         LoanCaveat::HistoryOverDailyLimit => Code::LoanHistoryWaits.with("limit", "DAILY"),
         LoanCaveat::LaterFlagStands(at) => Code::LoanLaterFlagStands.with("at", at),

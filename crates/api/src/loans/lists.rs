@@ -7,7 +7,7 @@ use interlock_engine::ledger::rows::{ListEdition, ListTotals, LoanListRow, Packe
 use interlock_engine::ledger::{Column, LOANS, loan_key, row};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
-    EffectSummary, FinishedList, ListScan, LoanBatch, LoanReport, LoanResult, Write, WriteMode,
+    FinishedList, ListScan, LoanBatch, LoanReport, LoanResult, Write, WriteMode,
 };
 use interlock_node::access::Caller;
 use interlock_node::sentences;
@@ -34,7 +34,7 @@ struct Absences {
     /// The loans that are past their deadline, but could not end.
     delayed: u64,
     /// The effect of the last batch.
-    effect: Option<EffectSummary>,
+    effect: Option<v1::EffectSummary>,
 }
 
 impl LoansService {
@@ -182,7 +182,7 @@ impl LoansService {
         &self,
         edition: ListEdition,
         numbers: Vec<String>,
-    ) -> Result<(v1::ListOutcome, Option<EffectSummary>), Status> {
+    ) -> Result<(v1::ListOutcome, Option<v1::EffectSummary>), Status> {
         let finished = self.finished_list(edition);
         let mut absences = Absences::new(ListTotals::default());
         self.submit_absent(numbers, &finished, Action::Preview, &mut absences)

@@ -3,7 +3,8 @@
 use interlock_engine::ledger::rows::{MAX_REFUSED_LOANS, RefusedReports};
 use interlock_engine::replica::{LoanOutcome, LoanResult};
 use interlock_node::config::LoansConfig;
-use interlock_wire::v1;
+use interlock_wire::{time, v1};
+use prost_types::Timestamp;
 use tonic::Status;
 
 use super::{LoansService, ValidationNotes};
@@ -26,7 +27,7 @@ impl LoansService {
                     .next()
                     .is_some_and(|it| it.result == LoanResult::Refused);
             if is_refused {
-                loans.push(report.loan.clone());
+                loans.push((report.loan.clone(), report.as_of));
             }
         }
 
@@ -36,29 +37,27 @@ impl LoansService {
         }
     }
 
-    /// Notes refused loans. An import also gives the number of all the rows that it refuses, and
+    /// Notes refused loans, each with the date of its report. An import also gives the number of all the rows that it refuses, and
     /// the loans whose refusal an `unchanged` row ends.
     pub(crate) async fn note_refusals(
         &self,
-        loans: &[String],
+        loans: &[(String, Option<Timestamp>)],
         unchanged: &[String],
         rows: Option<u64>,
     ) -> Result<(), Status> {
         let key = self.settings.loans.refusal_key;
-        let hashes = |numbers: &[String]| {
-            numbers
-                .iter()
-                .take(MAX_REFUSED_LOANS)
-                .map(|it| key.hash(it))
-                .collect()
+        let dated = |(number, as_of): &(String, Option<Timestamp>)| {
+            let as_of = as_of.and_then(|it| time(&it).ok());
+            (key.hash(number), as_of.unwrap_or_else(|| self.now()))
         };
+        let unchanged = unchanged.iter().take(MAX_REFUSED_LOANS);
         let interval = self
             .arrears
             .report_interval
             .unwrap_or(LoansConfig::NIGHTLY_INTERVAL);
         let refused = RefusedReports {
-            loans: hashes(loans),
-            unchanged: hashes(unchanged),
+            loans: loans.iter().take(MAX_REFUSED_LOANS).map(dated).collect(),
+            unchanged: unchanged.map(|it| key.hash(it)).collect(),
             rows,
             expires_at: self.now().plus(interval).plus(interval),
         };

@@ -141,10 +141,16 @@ impl LoansService {
     ) -> Validated<ValidReport> {
         let at = |name| Field { list, index, name };
         let mut violations = Violations::default();
+        // A loan that may count as running needs a real borrower.
+        let usage = match item.status() {
+            v1::LoanStatus::Settled | v1::LoanStatus::ReportedInError => Usage::End,
+            v1::LoanStatus::Current if !item.record_activity => Usage::End,
+            _ => Usage::Record,
+        };
         let borrower = resolver.borrower(
             &String::from(at("borrower")),
             item.borrower.as_mut(),
-            Usage::Record,
+            usage,
             &mut violations,
         );
 

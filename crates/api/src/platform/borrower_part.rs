@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
-use interlock_engine::local::{IdentifierTags, PrincipalReason, Reports};
+use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
 use interlock_record::{IdType, Measure, MemberId, Outcome, Position, Span, SubjectTag, Time};
 use interlock_rules::timeline::{
@@ -17,7 +17,6 @@ use prost_types::Timestamp;
 use super::super::ReadContext;
 use super::super::borrower::{PersonDecision, PersonEvidence};
 use super::later_reports::{LaterReports, is_lost};
-use super::suppressed_measure::suppressed_measure;
 use crate::queries::disputes::ground_number;
 use crate::responses;
 
@@ -76,17 +75,14 @@ impl ReadContext {
             tag.decision.apply == decision.apply
                 && tag.decision.applied_because() == v1::AppliedBecause::Overridden
         });
-        let own = own_measure(self, person, all, &reports, at)?;
-        let reported = own
-            .max(own_receipt(person, &reports))
-            .filter(|it| it.0 > reports.applied());
-        let own = own.map(|(measure, _)| measure);
+        let own = self.own_measure(person, all)?;
 
         let mut part = v1::BorrowerPart {
             own_measure: own
+                .lasting
                 .filter(|it| *it > Measure::Observe)
                 .map(responses::measure_number),
-            reported_measure: reported.map(|(measure, at)| v1::ReportedMeasure {
+            reported_measure: own.overruling.map(|(measure, at)| v1::ReportedMeasure {
                 measure: responses::measure_number(measure),
                 reported_at: Some(timestamp(at)),
             }),
@@ -347,28 +343,6 @@ pub(super) fn with_disputed_flag(
     dispute.reported_at = Some(timestamp(flag.position.time));
     dispute.shared_id_type = shared(flag.id_type);
     Ok(dispute)
-}
-
-/// The most severe measure that this member applies according to its flags and loan reports. Blocks.
-fn own_measure(
-    context: &ReadContext,
-    person: &PersonDecision<'_>,
-    all: &PersonEvidence,
-    reports: &Reports<'_>,
-    at: Time,
-) -> Result<Option<(Measure, Time)>, LedgerError> {
-    let has_document = person.has_document();
-    // A loan under a phone, card or device may be another customer's.
-    let is_selected = |it: &IdentifierTags| !has_document || it.is_document();
-    let suppressed = suppressed_measure(context, all, is_selected, at)?;
-    Ok(reports.own_measure(has_document).max(suppressed))
-}
-
-/// What this member says in a receipt that it has applied.
-fn own_receipt(person: &PersonDecision<'_>, reports: &Reports<'_>) -> Option<(Measure, Time)> {
-    let has_document = person.has_document();
-    // A receipt on a phone, card or device may be about another customer.
-    reports.own_receipt(|it| !has_document || person.profile.identifiers[it].is_document())
 }
 
 /// The API's number of a type of identifier that several people can use; otherwise 0.

@@ -27,7 +27,7 @@ impl ReadContext {
         let profile = self.profile(asked)?;
         let all = self.evidence(&profile)?;
         let person = self.decide(asked, &profile, Timing::InForce, at);
-        let (subject, decision) = person.overall(&all);
+        let (subject, decision) = self.result(&person, &all)?;
         let known = &all[&subject];
         let (flags, next_page_token) = flags_page(self, &all, at, (after, size))?;
         let (_, explanation) = self.flag_accounts(known, at);

@@ -6,7 +6,7 @@ mod last_backup;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use interlock_engine::ledger::rows::{LoanListRow, RefusalsRow};
+use interlock_engine::ledger::rows::{ImportRow, LoanListRow, RefusalsRow};
 use interlock_record::Time;
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{GetNodeFactsRequest, NodeFacts};
@@ -26,6 +26,9 @@ use super::{ArrearsMonitor, ReadContext, read_for_stream};
 
 /// How long another node of the cluster has to answer. One that is down has no callers either.
 const SIBLING_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// How many imports are searched for unfinished ones.
+const RECENT_IMPORTS: usize = 100;
 
 /// The sources of facts that a [`ReadContext`] lacks. One serves all terms of a node.
 pub struct ProtectionMonitor {
@@ -65,10 +68,11 @@ impl ProtectionMonitor {
         let started_at = self.started_at;
         let store = context.store.clone();
         let now = context.now();
-        let (refusals, lists, last_backup, unsaved_since) = read_for_stream(move || {
+        let (refusals, lists, imports, last_backup, unsaved_since) = read_for_stream(move || {
             Ok((
                 RefusalsRow::read(&store, now)?,
                 LoanListRow::all(&store)?,
+                ImportRow::list(&store, u64::MAX, RECENT_IMPORTS)?,
                 last_backup_at(&store)?,
                 unsaved_since(&store, started_at)?,
             ))
@@ -88,6 +92,7 @@ impl ProtectionMonitor {
             customers: report.customers.total(),
             refusals,
             lists,
+            imports,
             unsaved_since: Some(unsaved_since),
             nodes,
         };

@@ -75,7 +75,12 @@ impl ReportSchedule {
         let list = self.lists.iter().find(|it| Some(&it.edition.name) == name);
         let interval = self.interval?;
         let usual = list.and_then(|it| Span::from_micros(it.interval));
-        let due = time(row.reported_at).plus(interval);
+        let reported_at = if row.is_resent {
+            row.latest.as_of
+        } else {
+            row.reported_at
+        };
+        let due = time(reported_at).plus(interval);
         let due = due.plus(usual.filter(|it| *it > interval).unwrap_or(Span::ZERO));
         (due < self.now && row.absence().is_none()).then_some(due)
     }

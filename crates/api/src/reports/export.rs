@@ -12,7 +12,7 @@ use prost_types::Timestamp;
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
-use super::super::borrower::{Borrower, PersonEvidence, Timing};
+use super::super::borrower::{Borrower, Timing};
 use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream};
 use super::Period;
 use super::audit_search::AuditSearch;
@@ -248,6 +248,7 @@ fn exported_decision(
             .customers
             .push(context.customer_decision(&customer.reference, at)?.0);
     }
+    decision.result = context.result_for(&Borrower::of_tag(subject), at)?.result;
     Ok(Some(without_evidence(decision)))
 }
 
@@ -262,7 +263,7 @@ fn exported_customer(
         return Ok(None);
     }
     let person = context.decide(&borrower, &profile, Timing::InForce, context.now());
-    let (_, decision) = person.overall(&PersonEvidence::new());
+    let (_, decision) = context.result(&person, &context.evidence(&profile)?)?;
     let customers = vec![person.of_customer(reference, &context.required_peppers())];
     Ok(Some(without_evidence(v1::SubjectDecision {
         customers,

@@ -261,7 +261,7 @@ impl Reports for ReportsService {
             "person".to_owned(),
         )
         .await?;
-        logged.answered(self.now(), once(file.apply()));
+        logged.answered(self.now(), once(file.result()));
         Ok(self.respond(move |scanner| person::send(scanner, file)))
     }
 

@@ -58,13 +58,13 @@ pub(crate) struct Search {
 
 impl PersonFile {
     /// The measure to enforce, as the API numbers it.
-    pub(super) fn apply(&self) -> i32 {
+    pub(super) fn result(&self) -> i32 {
         let decision = self
             .found
             .state
             .as_ref()
             .and_then(|state| state.decision.as_ref());
-        decision.map_or(0, |decision| decision.apply)
+        decision.and_then(|it| it.result).unwrap_or_default()
     }
 }
 
@@ -359,7 +359,7 @@ impl ReportsService {
         let all = self.evidence(&profile)?;
         let at = self.now();
         let person = self.decide(&borrower, &profile, Timing::InForce, at);
-        let (_, decision) = person.overall(&all);
+        let (_, decision) = self.result(&person, &all)?;
 
         let count = |kind| {
             let activities = all.values().flat_map(|known| &known.evidence.activities);

@@ -192,6 +192,10 @@ impl<M: Part> Scanner<M> {
 impl ReadContext {
     pub(crate) fn report_source(&self) -> v1::ReportSource {
         let (now, freshness) = self.freshness();
+        let unheard = freshness
+            .members_unheard
+            .iter()
+            .filter_map(|it| it.parse().ok());
         v1::ReportSource {
             member: self.me.to_string(),
             member_name: member_name(self, self.me),
@@ -200,6 +204,7 @@ impl ReadContext {
             readiness: freshness.readiness,
             data_lost: self.writer.last_report().loss.is_some(),
             simulated: self.settings.mode == Mode::Simulated,
+            members_unheard: unheard.map(|it| member_name(self, it)).collect(),
         }
     }
 }

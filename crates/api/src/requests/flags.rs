@@ -80,6 +80,7 @@ pub(crate) fn flags(
                 Some(_) => DraftSource::Caller,
                 None => DraftSource::CallerWithoutMeasure,
             },
+            ..PublishOptions::default()
         };
         let notice = non_empty(&draft.notice_ref);
         let drafted = |(statement, borrower)| Draft {

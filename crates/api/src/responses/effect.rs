@@ -2,15 +2,48 @@
 
 use interlock_engine::replica::{EffectSummary, EffectWarning};
 use interlock_node::sentences::sentence;
+use interlock_record::Time;
 use interlock_types::effects::{EffectRow, MeasureChangeRow};
 use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, Diagnostic, DiagnosticCode as Code};
 use prost::Message as _;
 
+use crate::borrower::Borrower;
 use crate::diagnostics::{NotCounted, not_achieved};
+use crate::review::actions::decision_on;
 use crate::{ReadContext, customers, loans};
 
 impl ReadContext {
+    /// As [`Self::effect`], with the own measure that the write's one borrower meets in this store. The write
+    /// may be committed, so a failure to read that measure only leaves it out.
+    pub(crate) async fn effect_on_person(
+        &self,
+        effect: Option<EffectSummary>,
+        measures_hidden: bool,
+    ) -> Option<v1::EffectSummary> {
+        let effect = effect?;
+        let mut summary = self.effect(&effect, measures_hidden);
+        if !measures_hidden && !effect.person.is_empty() {
+            let borrower = Borrower {
+                identifiers: effect.person,
+                ..Borrower::default()
+            };
+            let decision = decision_on(
+                self,
+                borrower,
+                self.now().max(effect.at.unwrap_or(Time::MIN)),
+            )
+            .await
+            .ok();
+            // The moves ignore the notice delay.
+            let reached = summary.measures.first().map(|it| it.to);
+            summary.own_measure = decision
+                .and_then(|it| it.result.filter(|own| *own > it.apply))
+                .filter(|own| Some(*own) > reached);
+        }
+        Some(summary)
+    }
+
     /// The summary for a caller, without its measures if they are to be hidden.
     pub(crate) fn effect(
         &self,
@@ -88,6 +121,7 @@ pub(crate) fn to_wire(effect: &EffectRow) -> v1::EffectSummary {
             .filter_map(|it| v1::EffectWarning::decode(&it[..]).ok())
             .collect(),
         measures_hidden: false,
+        own_measure: None,
     }
 }
 

@@ -9,7 +9,7 @@ use prost::Message;
 use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
-use super::super::borrower::{Borrower, Names, Resolver, Timing};
+use super::super::borrower::{Borrower, Names, Resolver};
 use super::super::write::Submission;
 use super::super::{ReadContext, Reply, ReviewService, WriteContext, read_store};
 use crate::requests;
@@ -144,12 +144,7 @@ pub(crate) async fn decision_on(
     at: Time,
 ) -> Result<v1::SubjectDecision, Status> {
     let context = context.clone();
-    read_store(move || {
-        let profile = context.profile(&borrower)?;
-        let person = context.decide(&borrower, &profile, Timing::InForce, at);
-        Ok(person.overall(&context.evidence(&profile)?).1)
-    })
-    .await
+    read_store(move || context.result_for(&borrower, at)).await
 }
 
 impl WriteContext {
@@ -163,7 +158,7 @@ impl WriteContext {
         let (done, effect) = self.commit::<ActionOutcome>(origin, request).await?;
         Ok(Response::new(v1::ActResponse {
             audit: done.audit,
-            effect: effect.map(|it| self.effect(&it, false)),
+            effect: self.effect_on_person(effect, false).await,
             decision: match borrower {
                 Some(borrower) => Some(decision_on(self, borrower, self.now()).await?),
                 None => None,

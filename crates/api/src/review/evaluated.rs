@@ -1,15 +1,15 @@
 //! Keeps what was found out about each open dispute, so that lists and counts need not read its records again.
 //!
-//! The open disputes themselves always come from the store. An evaluation is used only while the charter, and the
-//! evidence and local state on every tag that it has read, are the same.
+//! The open disputes themselves always come from the store. An evaluation is used only while the charter, the
+//! evidence and local state on every tag that it has read, and the void parts of their feeds are the same.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use interlock_engine::ledger::rows::{DisputeRow, StoredRow as _};
-use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, is_divided};
+use interlock_engine::ledger::rows::{DisputeRow, HeadRow, StoredRow as _};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, is_divided, row};
 use interlock_engine::replica::{DisputeRole, EvidenceReader};
 use interlock_record::{Digest, Span, StatementId, SubjectTag, Time};
 use interlock_store::Store;
@@ -40,8 +40,16 @@ pub(super) struct Evaluation {
     pub role: DisputeRole,
     listed: v1::OpenDispute,
     deadline: i64,
-    /// The tags that were read, each with its [`fingerprint`].
-    inputs: Vec<(SubjectTag, Option<u64>)>,
+    /// What was read, each with its fingerprint.
+    inputs: Vec<(Input, Option<u64>)>,
+}
+
+/// Something in the store on which an evaluation depends.
+#[derive(PartialEq, Eq)]
+enum Input {
+    Tag(SubjectTag),
+    /// The key of a feed's head.
+    Feed(Vec<u8>),
 }
 
 impl Evaluation {
@@ -54,8 +62,8 @@ impl Evaluation {
     }
 
     fn is_current(&self, store: &Store) -> Result<bool, LedgerError> {
-        for (tag, known) in &self.inputs {
-            if known.is_none() || fingerprint(store, *tag)? != *known {
+        for (input, known) in &self.inputs {
+            if known.is_none() || input.fingerprint(store)? != *known {
                 return Ok(false);
             }
         }
@@ -108,7 +116,7 @@ impl ReadContext {
         let subject = SubjectTag::from_slice(&row.subject);
         if let Some(subject) = subject {
             // A dispute at the counter has no evidence, but its borrower may be a customer.
-            ledger.note(subject)?;
+            ledger.note(Input::Tag(subject))?;
         }
         let named = subject.zip(StatementId::from_slice(&row.flag));
         let role = named.map(|(subject, flag)| reader.open_dispute_role(subject, flag));
@@ -128,30 +136,41 @@ impl ReadContext {
     }
 }
 
-/// A hash of the evidence and the local state on a tag, which changes when a dispute lapses. `None` if the
-/// evidence is too large for one row.
-fn fingerprint(store: &Store, tag: SubjectTag) -> Result<Option<u64>, LedgerError> {
-    let evidence = store.get(Column::Evidence, &tag.0)?.unwrap_or_default();
-    if is_divided(&evidence) {
-        return Ok(None);
+impl Input {
+    /// For a tag, a hash of the evidence and the local state, which changes when a dispute lapses; `None` if
+    /// the evidence is too large for one row. For a feed, a hash of where it is void from.
+    fn fingerprint(&self, store: &Store) -> Result<Option<u64>, LedgerError> {
+        let mut hasher = DefaultHasher::new();
+        match self {
+            Self::Tag(tag) => {
+                let evidence = store.get(Column::Evidence, &tag.0)?.unwrap_or_default();
+                if is_divided(&evidence) {
+                    return Ok(None);
+                }
+                (evidence, store.get(Column::Local, &tag.0)?).hash(&mut hasher);
+            }
+            Self::Feed(key) => {
+                let void_from = row::<HeadRow>(store, key)?.and_then(|it| it.void_from);
+                void_from.hash(&mut hasher);
+            }
+        }
+        Ok(Some(hasher.finish()))
     }
-    let mut hasher = DefaultHasher::new();
-    (evidence, store.get(Column::Local, &tag.0)?).hash(&mut hasher);
-    Ok(Some(hasher.finish()))
 }
 
-/// Reads the store, and notes the tags whose evidence is read. It notes each before the read, so a write in
-/// between makes the evaluation outdated.
+/// Reads the store, and notes each [`Input`] before its read, so a write in between makes the evaluation
+/// outdated.
 struct TrackingLedger<'a> {
     store: &'a Store,
-    inputs: RefCell<Vec<(SubjectTag, Option<u64>)>>,
+    inputs: RefCell<Vec<(Input, Option<u64>)>>,
 }
 
 impl TrackingLedger<'_> {
-    fn note(&self, tag: SubjectTag) -> Result<(), LedgerError> {
+    fn note(&self, input: Input) -> Result<(), LedgerError> {
         let mut inputs = self.inputs.borrow_mut();
-        if inputs.iter().all(|(known, _)| *known != tag) {
-            inputs.push((tag, fingerprint(self.store, tag)?));
+        if inputs.iter().all(|(known, _)| *known != input) {
+            let fingerprint = input.fingerprint(self.store)?;
+            inputs.push((input, fingerprint));
         }
         Ok(())
     }
@@ -159,8 +178,10 @@ impl TrackingLedger<'_> {
 
 impl Ledger for TrackingLedger<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
-        if let (Column::Evidence, Some(tag)) = (column, SubjectTag::from_slice(key)) {
-            self.note(tag)?;
+        match (column, SubjectTag::from_slice(key)) {
+            (Column::Evidence, Some(tag)) => self.note(Input::Tag(tag))?,
+            (Column::Heads, _) => self.note(Input::Feed(key.to_vec()))?,
+            _ => {}
         }
         self.store.get(column, key)
     }

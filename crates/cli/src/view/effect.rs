@@ -41,6 +41,9 @@ impl Render for EffectView {
                     .join(", "),
             )?;
         }
+        if let Some(own) = self.own_measure {
+            write!(f, " (but our loan system applies {own} itself)")?;
+        }
         if self.partial {
             f.write_str(" (not counted in full: more people may be affected)")?;
         }

@@ -199,11 +199,10 @@ impl Writer<'_> {
             .collect()
     }
 
-    /// The lender's own measure, if the headline says that nothing is restricted.
+    /// The lender's own measure, if it is more severe than the headline's.
     fn own_restriction(&self) -> Option<Message> {
-        let restricts = |measure| measure != Measure::None && measure != Measure::Observe;
         let own = self.account.borrower.reported_measure.as_ref()?;
-        if restricts(self.account.decision.apply) || !restricts(own.measure) {
+        if own.measure == Measure::Observe {
             return None;
         }
 

@@ -148,7 +148,7 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn list_flags(&self, request: v1::ListFlagsRequest) -> Result<FlagPage, Error> {
-        self.call(&request).await.map(Into::into)
+        self.full_page(request).await.map(Into::into)
     }
 
     /// Lists one page of this member's customers.

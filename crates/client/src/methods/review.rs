@@ -21,14 +21,8 @@ impl Client {
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn list_queue(&self, mut request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
-        loop {
-            let page = self.call(&request).await?;
-            if !page.items.is_empty() || page.next_page.is_empty() {
-                return Ok(page.into());
-            }
-            request.page = page.next_page;
-        }
+    pub async fn list_queue(&self, request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
+        self.full_page(request).await.map(Into::into)
     }
 
     /// Lists one page of the manual actions that wait for a second person.
@@ -61,7 +55,7 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn list_local(&self, request: v1::ListLocalRequest) -> Result<LocalPage, Error> {
-        self.call(&request).await.map(Into::into)
+        self.full_page(request).await.map(Into::into)
     }
 
     /// Lists one page of the open disputes. Only the last page can be empty.
@@ -70,15 +64,9 @@ impl Client {
     /// When the node refuses or is unavailable.
     pub async fn list_disputes(
         &self,
-        mut request: v1::ListDisputesRequest,
+        request: v1::ListDisputesRequest,
     ) -> Result<DisputePage, Error> {
-        loop {
-            let page = self.call(&request).await?;
-            if !page.disputes.is_empty() || page.next_page.is_empty() {
-                return Ok(page.into());
-            }
-            request.page = page.next_page;
-        }
+        self.full_page(request).await.map(Into::into)
     }
 
     /// Reads the look-up log.

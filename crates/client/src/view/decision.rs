@@ -34,7 +34,10 @@ pub struct SubjectView {
     pub subject: String,
     /// The measure to enforce at this member.
     pub apply: Term<Measure>,
-    /// Why it is that.
+    /// See [`Self::result`]. `None` in look-ups.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub result: Option<Term<Measure>>,
+    /// Why `apply` is that.
     pub because: AppliedBecause,
     /// When the measure to enforce changes next.
     pub apply_until: Option<Time>,
@@ -72,6 +75,13 @@ pub struct SubjectView {
     pub attributes: Option<Box<Attributes>>,
 }
 
+impl SubjectView {
+    /// What the borrower meets: `apply`, or the loan system's own measure if that is more severe.
+    pub fn result(&self) -> Term<Measure> {
+        self.result.unwrap_or(self.apply)
+    }
+}
+
 /// A customer of this platform, and what to enforce for him.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct CustomerDecisionView {
@@ -81,6 +91,9 @@ pub struct CustomerDecisionView {
     pub group: String,
     /// The measure to enforce at this member.
     pub apply: Term<Measure>,
+    /// See [`SubjectView::result`]. Only in a case.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub result: Option<Term<Measure>>,
     /// Whether the customer has been removed.
     pub removed: bool,
     /// Whether the customer was registered without a pepper in use.
@@ -92,6 +105,7 @@ impl From<v1::CustomerDecision> for CustomerDecisionView {
     fn from(customer: v1::CustomerDecision) -> Self {
         Self {
             apply: Term::from_wire(customer.apply),
+            result: customer.result.map(Term::from_wire),
             reference: customer.reference,
             group: customer.group,
             removed: customer.removed,
@@ -227,6 +241,7 @@ impl From<v1::SubjectDecision> for SubjectView {
             verify_identity: decision.verify_identity,
             attributes: decision.attributes.map(|it| Box::new((*it).into())),
             apply: Term::from_wire(decision.apply),
+            result: decision.result.map(Term::from_wire),
             consortium: decision.consortium.unwrap_or_default().into(),
             own: decision.own.unwrap_or_default().into(),
             deciding_subject: hex(&decision.deciding_subject),

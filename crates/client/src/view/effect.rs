@@ -27,6 +27,9 @@ pub struct EffectView {
     pub partial: bool,
     /// Whether `measures` is empty because the caller may not look borrowers up.
     pub measures_hidden: bool,
+    /// The more severe measure that the loan system applies to the write's one borrower.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub own_measure: Option<Term<Measure>>,
 }
 
 /// A warning about one or more items of a write.
@@ -78,6 +81,7 @@ impl From<v1::EffectSummary> for EffectView {
             no_effect: effect.no_effect,
             partial: effect.partial,
             measures_hidden: effect.measures_hidden,
+            own_measure: effect.own_measure.map(Term::from_wire),
         }
     }
 }

@@ -186,6 +186,9 @@ pub struct AuditView {
     /// The action that this request is for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requested: Option<String>,
+    /// Whether the requester has rejected their own request.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub withdrawn: bool,
     /// A customer's new group.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
@@ -285,6 +288,7 @@ impl From<v1::AuditEntry> for AuditView {
             statement: (!entry.statement.is_empty()).then(|| hex(&entry.statement)),
             import: Some(entry.import_id).filter(|id| *id != 0),
             requested: Some(entry.requested).filter(|it| !it.is_empty()),
+            withdrawn: entry.withdrawn,
             group: entry.group,
         }
     }

@@ -246,7 +246,7 @@ impl Entry {
             (act, _) => act,
         };
         let measure = view.measure;
-        let act = msg!(ui_audit_act, act, other = msg!(report_act, act));
+        let act = msg!(ui_audit_act, act, other = words::act(act, view.withdrawn));
         let borrower = view
             .subject
             .as_deref()

@@ -81,6 +81,11 @@ impl LogFilter {
         serde_urlencoded::to_string(self).expect("all fields are text")
     }
 
+    /// The query as the fields of a form.
+    pub(super) fn fields(&self) -> Vec<(String, String)> {
+        serde_urlencoded::from_str(&self.query()).expect("it is a query")
+    }
+
     pub(super) fn borrower_label(&self, staff: &Staff) -> Option<Message> {
         Subject::find(staff, &self.borrower)
             .ok()

@@ -126,7 +126,7 @@ async fn month(staff: Staff, Form(MonthForm { month, why }): Form<MonthForm>) ->
     let mut report = MonthReport::fetch(&staff.client, &request)
         .await
         .map_err(Failure::from)?;
-    report.source.account = Some(staff.token.name);
+    report.source.account = Some(staff.name().to_owned());
     Ok(document(report.html(staff.locale.language)))
 }
 
@@ -142,7 +142,7 @@ async fn person(staff: Staff, Path(handle): Path<String>, Form(form): Form<Perso
     let mut report = PersonReport::fetch(&staff.client, &request)
         .await
         .map_err(Failure::from)?;
-    report.source.account = Some(staff.token.name);
+    report.source.account = Some(staff.name().to_owned());
     Ok(document(report.html(staff.locale.language)))
 }
 
@@ -236,7 +236,7 @@ async fn download(
 
     // Unlike a page, a file has no banner.
     let source = export.source();
-    let caveat = if source.readiness.ready && !source.data_lost {
+    let caveat = if source.readiness.ready && !source.data_lost && export.unheard().is_none() {
         ""
     } else {
         "-may-be-incomplete"
@@ -341,7 +341,7 @@ impl ExportForm {
                     to,
                     by,
                     why,
-                    filter: None,
+                    filter: Some(v1::AuditFilter::default()),
                 }),
             ),
             what @ ("CUSTOMERS" | "DECISIONS") => {

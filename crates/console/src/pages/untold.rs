@@ -116,11 +116,20 @@ impl Untold {
                     ),
                 );
             }
-            (msg!(report_act, act = entry.act), time(entry.at), facts)
+            (
+                words::act(&entry.act, entry.withdrawn),
+                time(entry.at),
+                facts,
+            )
         };
 
         let details = facts.iter().map(|(_, value)| value.clone()).collect();
         facts.insert(0, (msg!(report_result), result.clone()));
+        let is_reinstated = untold
+            .approval
+            .as_ref()
+            .is_some_and(|it| it.requested == "LOAN_REINSTATED" && it.act == "APPROVAL_GRANTED");
+        facts.extend(is_reinstated.then(|| (msg!(ui_untold_what), msg!(ui_untold_reinstated))));
         facts.extend(at.map(|at| (msg!(report_time), Message::verbatim(staff.locale.time(at)))));
         Self {
             result,

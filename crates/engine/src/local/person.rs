@@ -113,6 +113,11 @@ impl Actor {
         self.import.is_none() && (self.person.is_some() || self.gave_reason())
     }
 
+    /// Whether a person has decided on each item of the write. Whoever starts an import has not.
+    pub const fn decides_each_item(&self) -> bool {
+        self.person.is_some() && self.import.is_none()
+    }
+
     /// Whether the request gave a reason, as people do and backends do not.
     pub fn gave_reason(&self) -> bool {
         self.why != NO_REASON

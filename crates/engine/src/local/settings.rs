@@ -1,8 +1,9 @@
 //! A member's own settings: its overlay of the policy, and what it only simulates.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use interlock_record::{Digest, Measure, Reason, Span, Time};
+use interlock_record::{Digest, Measure, Reason, Span, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_rules::policy::{Policy, Schedule};
 use jiff::tz::TimeZone;
@@ -35,6 +36,8 @@ pub struct LocalSettings {
     pub counter_use: CounterUse,
     /// How loan reports are applied.
     pub loans: LoanSettings,
+    /// The tags of the listed placeholders. Stored rows may have them from before they were listed.
+    pub placeholders: Arc<BTreeSet<SubjectTag>>,
 }
 
 /// When a member switches to its configured counter.
@@ -139,6 +142,11 @@ impl LocalSettings {
     /// Whether flags for `reason` stay at the node.
     pub fn simulates(&self, reason: Reason) -> bool {
         self.mode == Mode::Simulated || self.simulated_reasons.contains(&reason)
+    }
+
+    /// Whether the identifier with these tags is a listed placeholder.
+    pub fn is_placeholder(&self, mut tags: impl Iterator<Item = SubjectTag>) -> bool {
+        tags.any(|it| self.placeholders.contains(&it))
     }
 
     /// The greatest measure that the groups of these customers allow: that of the gravest of them; none: any, which also

@@ -78,6 +78,7 @@ ui_answer_if_unchanged =
        *[no] unless repaid or corrected, or more is reported
     }
 ui_answer_no_end = No end date
+ui_own_measure = Our loan system’s own decision
 ui_answer_own_until = We lift it
 ui_answer_own_how = in our loan system, which must then report the change
 ui_answer_own = This is our own decision, as we reported it on { $date }. Without it, “{ $measure }” would apply.
@@ -125,6 +126,7 @@ ui_waiting_open = Decide
 ui_waiting_flag = Awaits a second person: { $action }
 ui_waiting_closed = A request for this item already awaits a second person.
 ui_waiting_closed_advice = Nothing more can be sent until it is decided. If it is wrong, ask a reviewer to reject it.
+ui_request_withdrawn = Request withdrawn
 ui_request_unapproved = Your request did not take effect: { $action }. { $details }
 ui_past_arrears = Past arrears that lenders still see
 

@@ -78,6 +78,7 @@ ui_answer_if_unchanged =
        *[no] 如未还款或更正，且无新的报送
     }
 ui_answer_no_end = 暂无结束日期
+ui_own_measure = 本机构信贷系统自行作出的决定
 ui_answer_own_until = 本机构解除为止
 ui_answer_own_how = 须在本机构的贷款系统中解除，并重新报送
 ui_answer_own = 这是本机构自行作出的决定，报送于 { $date }。如无该决定，适用的是“{ $measure }”。
@@ -125,6 +126,7 @@ ui_waiting_open = 处理
 ui_waiting_flag = 待第二人批准：{ $action }
 ui_waiting_closed = 此项已有申请待第二人批准。
 ui_waiting_closed_advice = 该申请有结果之前不能再次提交。如申请有误，请联系审核人员驳回。
+ui_request_withdrawn = 申请已撤回
 ui_request_unapproved = 您的申请未生效：{ $action }。{ $details }
 ui_past_arrears = 放款机构仍可见的往期逾期
 

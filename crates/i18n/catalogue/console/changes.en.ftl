@@ -44,6 +44,8 @@ ui_imports_irreversible =
         [CUSTOMERS] A customer list cannot be undone. Import the right list instead.
        *[other] Rows that corrected or closed a record, or moved a loan to another borrower: { $count }. An undo does not restore what they replaced, so import the right rows for these.
     }
+ui_import_approved = Import #{ $id } is approved. Start it again here.
+ui_import_not_approved = Import #{ $id } was not approved, and nothing was imported. To ask again, go back or upload another file.
 ui_import_awaits_approval = Nothing has been imported yet: import #{ $id } needs a second person. Once it is approved, start the import again here, or upload the same file with the same options.
 ui_import_exceeds_approval = Import #{ $id } has stopped, because it would now do more than was approved. It needs a second person again.
 ui_import_resume = Rows applied so far: { $applied }. Continue the import once the new effect is approved.
@@ -112,6 +114,11 @@ ui_change_act =
 ## What a write does to people
 
 ui_effect_no_changes = No borrower's measure changes.
+ui_effect_own =
+    { KNOWN($otherwise) ->
+        [yes] Our loan system applies “{ $measure }” itself, until we lift it there. Without that, “{ $otherwise }” would apply.
+       *[no] Our loan system applies “{ $measure }” itself, until we lift it there.
+    }
 ui_effect_nothing = This no longer does anything.
 ui_effect_unknown = The effect cannot be shown.
 ui_effect_partial = The effect could not be counted in full, so more people may be affected.

@@ -44,6 +44,8 @@ ui_imports_irreversible =
         [CUSTOMERS] 客户名单无法撤销。如有错误，请导入正确的名单。
        *[other] 有 { $count } 条更正或结束了原有记录，或变更了借款人。撤销不会恢复被替换的内容，请重新导入正确的数据。
     }
+ui_import_approved = 导入 #{ $id } 已获批准，请在本页再次导入。
+ui_import_not_approved = 导入 #{ $id } 未获批准，没有导入任何数据。如需再次申请，请返回修改或上传其他文件。
 ui_import_awaits_approval = 尚未导入任何数据：导入 #{ $id } 须经第二人批准。获批后，请在本页再次导入，或重新上传同一文件并填写相同的选项。
 ui_import_exceeds_approval = 导入 #{ $id } 将超出已批准的影响范围，因此已暂停，须再次经第二人批准。
 ui_import_resume = 目前已导入 { $applied } 条。新的影响获批后，请继续导入。
@@ -112,6 +114,11 @@ ui_change_act =
 ## What a write does to people
 
 ui_effect_no_changes = 没有借款人的措施会因此改变。
+ui_effect_own =
+    { KNOWN($otherwise) ->
+        [yes] 本机构信贷系统自行执行“{ $measure }”，在该系统中解除前持续有效。若无此项，将适用“{ $otherwise }”。
+       *[no] 本机构信贷系统自行执行“{ $measure }”，在该系统中解除前持续有效。
+    }
 ui_effect_nothing = 此操作已不再产生任何效果。
 ui_effect_unknown = 无法显示影响。
 ui_effect_partial = 影响未能完整统计，实际受影响的人可能更多。

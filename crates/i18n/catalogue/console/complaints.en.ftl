@@ -21,7 +21,6 @@ ui_complaint_other_cases = Upholding it also ends { $cases }
 ui_complaint_answer = To answer
 ui_complaint_answer_hint = Select the records that get the same answer. The others stay open for another answer. Each effect is that of one answer alone, so together they may change more.
 ui_complaint_corrected_hint = If you have corrected a flag, open its dispute and answer it alone.
-ui_complaint_corrected_ends = “Already corrected” also ends the selected records. Only “our record is right” keeps them.
 ui_complaint_submit = Answer the selected disputes
 ui_complaint_approve = Answers that await a second person
 ui_complaint_approve_hint = Each answer is a request of its own. It stays open if it would now begin or end “No new drawdown” or a lock for more people than shown here.

@@ -21,7 +21,6 @@ ui_complaint_other_cases = 异议成立将同时撤销 { $cases }
 ui_complaint_answer = 待答复
 ui_complaint_answer_hint = 请勾选答复相同的记录，其余记录可另行答复。所示影响仅为单独答复该项的结果，一并答复的影响可能更大。
 ui_complaint_corrected_hint = 如已更正某条标记，请打开该项异议单独答复。
-ui_complaint_corrected_ends = 选择“已更正”同样会撤销所选记录，只有“异议不成立”才会保留。
 ui_complaint_submit = 答复所选异议
 ui_complaint_approve = 待第二人批准的答复
 ui_complaint_approve_hint = 每项答复都是一项单独的申请。如因此被暂停提款、锁定或获得解除的人数多于此处所示，该项申请不会获批，仍留在待办中。

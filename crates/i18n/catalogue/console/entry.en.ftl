@@ -25,6 +25,7 @@ ui_entry_field =
         [CAUSE] Why are they recalled?
        *[REPLACED] Earlier flags that they replaced
     }
+ui_entry_invalid_amount = Enter “{ $field }” as a number such as 1200.50, with a point before the decimals and without a currency.
 ui_entry_invalid = Check “{ $field }”: it is missing, is not valid, or contradicts another entry.
 ui_entry_notice_hint = The notice that the borrower received. A flag needs one.
 ui_entry_needs_identifier = Search for this person by ID number first.

@@ -25,6 +25,7 @@ ui_entry_field =
         [CAUSE] 召回原因
        *[REPLACED] 被这批标记取代的旧标记
     }
+ui_entry_invalid_amount = “{ $field }”请填写数字，如 1200.50，小数用小数点，不带货币单位。
 ui_entry_invalid = 请检查“{ $field }”：未填写、内容无效，或与其他项矛盾。
 ui_entry_notice_hint = 已向借款人发出的告知的编号，报送标记时必填。
 ui_entry_needs_identifier = 请先按身份证号查询此人。

@@ -249,6 +249,7 @@ ui_import_form_hint =
         [WRITTEN_OFF] A mark, a date or, best, the amount. Such a loan is unpaid, even with 0 days overdue.
         [RECOVERED] A mark or date of the recovery in full, or the amount recovered. Without it, a write-off stays flagged even after it is paid.
         [LIST_DAY] The day or month that the rows describe. It is checked against the date that you give, so that an old list changes nothing.
+        [CURRENCY] Needed if some amounts are in another currency or unit than your node's. Those are not sent.
        *[ARREARS] Such as unpaid interest or a risk grade. A row that shows a debt there ends no flag.
     }
 ui_import_caution =
@@ -268,6 +269,7 @@ ui_import_doubt =
         [NEW] The map does not have this column.
         [MISSPELT] Its title may be misspelt.
         [KEY] Several columns could be the loan number. Choose the one that no two loans share.
+        [QUALIFIES] Its values may give the currency of the amounts, or the kind of document.
         [CONTRADICTS] It seems to show a debt on current or repaid loans. If it is read, those rows are refused, except for remainders below your minimum.
         [UNCLEAR_CHECK] It may show that a loan is unpaid, written off or sold.
        *[other] { $doubt }
@@ -351,6 +353,7 @@ ui_import_setting =
         [COMPLETE_LIST] Has every outstanding loan
         [APPLIED_MEASURE] Measure you applied
         [DAYS_SINCE] Days overdue are counted from
+        [ZERO_DAYS] An overdue amount with 0 days
         [CAPTION_DATE] The list's date in the caption
        *[other] { $setting }
     }
@@ -377,6 +380,8 @@ ui_import_setting_value =
         [PER_IMPORT] Chosen at each import
         [DUE_DATE] The oldest unpaid due date, which may be in the future
         [FIRST_DAY] The first day of the arrears
+        [DUE_TODAY] An instalment is due that day, and the loan is current
+        [REFUSE] Something is wrong: refuse such rows
         [NONE] None of these
        *[other] { $value }
     }
@@ -430,6 +435,7 @@ ui_import_stage_hint = You can leave this page. The work goes on as long as you 
 ui_import_refresh = Refresh
 ui_import_plan_title = What will change
 ui_import_plan_empty = There is nothing to change
+ui_import_all_refused = No row of this file can be imported
 ui_import_plan_hint = Nothing has been changed yet.
 ui_import_done_title = Import finished
 ui_import_done_refused = Import finished, with refused rows
@@ -441,6 +447,8 @@ ui_import_figure =
         [REPAYMENTS] Repayments
         [OTHERS] Recorded without a flag
         [HISTORY] Flagged as history
+        [STILL_FLAGGED] Flags that stay as they are
+        [BLOCKED] Blocked by a lost dispute
         [EXEMPT] Below the minimum amount
         [SOLD] Sold to a member
         [ABSENT] Absent from the list

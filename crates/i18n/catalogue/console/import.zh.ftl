@@ -245,6 +245,7 @@ ui_import_form_hint =
         [WRITTEN_OFF] 标志、日期或金额，最好是金额。即使逾期天数为 0，这类借款也未还清。
         [RECOVERED] 全额收回的标志或日期，或已收回的金额。缺少此项时，已核销的借款即使还清也仍被标记。
         [LIST_DAY] 各行数据所属的日期或月份。将与所填的数据日期核对，以免误导入旧名单。
+        [CURRENCY] 部分金额的币种或单位与本节点不同时需要。这些金额不报送。
        *[ARREARS] 如欠息或风险分类。这些列显示有欠款的行不会解除标记。
     }
 ui_import_caution =
@@ -264,6 +265,7 @@ ui_import_doubt =
         [NEW] 映射中没有这一列。
         [MISSPELT] 列名可能拼错了。
         [KEY] 有多列可能是借据号，请选择能唯一标识每笔借款的那一列。
+        [QUALIFIES] 该列的值可能表示金额的币种或证件的种类。
         [CONTRADICTS] 正常或已结清的借款在这一列似乎仍有欠款。如果读取，这些行将被退回，低于最低金额的尾差除外。
         [UNCLEAR_CHECK] 这一列可能表明借款未还清、已核销或已转让。
        *[other] { $doubt }
@@ -347,6 +349,7 @@ ui_import_setting =
         [COMPLETE_LIST] 包含全部未结清的借款
         [APPLIED_MEASURE] 本机构已采取的措施
         [DAYS_SINCE] 逾期天数的起算日
+        [ZERO_DAYS] 有逾期金额但天数为 0
         [CAPTION_DATE] 标题中的数据日期
        *[other] { $setting }
     }
@@ -373,6 +376,8 @@ ui_import_setting_value =
         [PER_IMPORT] 每次导入时选择
         [DUE_DATE] 最早未还的应还日期，可能尚未到期
         [FIRST_DAY] 开始逾期的第一天
+        [DUE_TODAY] 当天有一期应还，借款仍属正常
+        [REFUSE] 数据有误：拒绝这些行
         [NONE] 都不是
        *[other] { $value }
     }
@@ -426,6 +431,7 @@ ui_import_stage_hint = 可以离开本页。只要不退出登录，处理就会
 ui_import_refresh = 刷新
 ui_import_plan_title = 导入后的变化
 ui_import_plan_empty = 没有需要导入的内容
+ui_import_all_refused = 此文件没有可导入的行
 ui_import_plan_hint = 目前尚未改动任何数据。
 ui_import_done_title = 导入完成
 ui_import_done_refused = 导入完成，部分行被退回
@@ -437,6 +443,8 @@ ui_import_figure =
         [REPAYMENTS] 还款
         [OTHERS] 仅记录，不标记
         [HISTORY] 补录为历史逾期
+        [STILL_FLAGGED] 标记保持不变
+        [BLOCKED] 因异议成立而不再标记
         [EXEMPT] 低于最低金额
         [SOLD] 已转让给成员机构
         [ABSENT] 不在清单中

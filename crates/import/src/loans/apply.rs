@@ -10,13 +10,15 @@ use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
 use interlock_wire::{time, timestamp};
 
-use super::plan::{code, history_waits};
-use super::{Plan, Queued, Quota, Remaining, Turn};
+use super::plan::{code, history_waits, is_blocked};
+use super::{Class, Plan, Queued, Quota, Remaining, Turn};
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
 use crate::read::status::DAY;
 use crate::send::pipeline::{batch_timeout, send_together};
-use crate::send::session::{BatchRequest as _, PendingImport, find_pending, imports_of, item_tree};
+use crate::send::session::{
+    BatchRequest as _, PendingImport, Session, find_pending, imports_of, item_tree,
+};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 /// How many reports are sent before the progress and the use of the quota are updated.
@@ -128,14 +130,7 @@ impl Plan {
                     continue;
                 }
 
-                self.note(queued.id, &outcome);
-                let is_applied =
-                    self.input.rows.fate(self.items.get(queued.id).row) == RowOutcome::Applied;
-                *self.sent.of(queued.class) += u64::from(is_applied);
-                self.not_in_effect += u64::from(matches!(
-                    outcome.result(),
-                    LoanResult::Held | LoanResult::NotInEffect
-                ));
+                self.count_sent(queued, outcome);
             }
 
             if result.is_err() {
@@ -156,6 +151,29 @@ impl Plan {
         Ok(())
     }
 
+    /// Notes the node's answer to a report that need not be sent again.
+    fn count_sent(&mut self, queued: Queued, mut outcome: v1::LoanOutcome) {
+        let row = self.items.get(queued.id).row;
+        // If an answer was lost, the call was repeated, and found this import's own report.
+        let is_own = |it: &Session| outcome.imports.contains(&it.id);
+        if outcome.result() == LoanResult::Unchanged
+            && self.input.rows.fate(row) == RowOutcome::Applied
+            && self.input.session.as_ref().is_some_and(is_own)
+        {
+            outcome.set_result(LoanResult::Applied);
+        }
+
+        self.note(queued.id, &outcome);
+        let class = if is_blocked(&outcome) {
+            Class::Blocked
+        } else {
+            let has_failed = matches!(outcome.result(), LoanResult::Held | LoanResult::NotInEffect);
+            self.not_in_effect += u64::from(has_failed);
+            queued.class
+        };
+        *self.sent.of(class) += u64::from(self.input.rows.fate(row) == RowOutcome::Applied);
+    }
+
     /// The rows that are never sent, so that the node would not know of their refusal.
     fn refused_rows(&self) -> v1::NoteRefusedRowsRequest {
         let rows = &self.input.rows;
@@ -169,6 +187,7 @@ impl Plan {
             rows: rows.counts().refused,
             loans: loans.take(MAX_BATCH).collect(),
             unchanged_loans: self.no_longer_refused.clone(),
+            as_of: Some(timestamp(self.options.as_of)),
         }
     }
 

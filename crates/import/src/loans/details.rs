@@ -3,7 +3,7 @@
 //! An overdue amount below the node's minimum ends a flag, so an amount is sent only if the rest of
 //! the row agrees with it.
 
-use interlock_record::MAX_CASE_REF_BYTES;
+use interlock_record::{Country, MAX_CASE_REF_BYTES};
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
@@ -112,7 +112,13 @@ pub(super) fn exact(cell: &Cell<'_>) -> Option<u64> {
     if cell.is_ambiguous() || cell.unit() == Some(Unit::Unknown) {
         return None;
     }
-    cell.amount().filter(|it| *it > 0 || cell.is_zero())
+    match cell.amount()? {
+        0 if cell.is_zero() => Some(0),
+        // A fraction of a cent is a remainder too.
+        0 if cell.has_figure() && !cell.is_negative() => Some(1),
+        0 => None,
+        amount => Some(amount),
+    }
 }
 
 /// The row's only overdue amount, or the sum of its parts. An empty part may be the largest, so it
@@ -171,11 +177,12 @@ pub(super) fn why_left_out(row: &Fields<'_>, field: Field) -> Option<Cause> {
 }
 
 fn may_have_other_unit(row: &Fields<'_>) -> bool {
+    let is_doubtful = |it: &Cell<'_>| has_doubtful_unit(it, row.country());
     row.marked(Field::Currency).is_some()
-        || overdue_cell(row).is_some_and(|it| has_doubtful_unit(it))
+        || overdue_cell(row).is_some_and(is_doubtful)
         || row
             .all(Field::WrittenOff)
-            .any(|it| it.is_sum() && it.has_figure() && has_doubtful_unit(it))
+            .any(|it| it.is_sum() && it.has_figure() && is_doubtful(it))
 }
 
 /// Unpaid interest, which may be overdue as well.
@@ -225,11 +232,11 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
 }
 
 /// Whether an overdue amount may not be in the node's currency.
-fn has_doubtful_unit(overdue: &Cell<'_>) -> bool {
+fn has_doubtful_unit(overdue: &Cell<'_>, country: Country) -> bool {
     if let Some(unit) = overdue.unit() {
         return unit == Unit::Unknown;
     }
-    let is_bare = !overdue.text.contains(['万', '元']);
+    let is_bare = country == Country::CHINA && !overdue.text.contains(['万', '元']);
     let Some(amount) = overdue.amount().filter(|it| is_bare && *it > 0) else {
         return false;
     };

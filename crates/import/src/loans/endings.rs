@@ -1,4 +1,4 @@
-//! Finds the rows that seem to end a flag or a running loan, but would be skipped.
+//! Finds the rows that seem to change a flag or to end a running loan, but would be skipped.
 
 use interlock_client::{Client, PreviewLoans};
 use interlock_record::Time;
@@ -13,8 +13,8 @@ use crate::read::rows::RowId;
 use crate::{Error, RowOutcome};
 
 impl Plan {
-    /// Refuses the rows that would end something, if they did not count as older than a report of
-    /// the same day. A list without a time of day does not say which of the two came first.
+    /// Refuses the rows that would raise or end something, if they did not count as older than a report
+    /// of the same day. A list without a time of day does not say which of the two came first.
     pub(super) async fn refuse_same_day(
         &mut self,
         node: &Client,
@@ -22,23 +22,23 @@ impl Plan {
         outcomes: &[v1::LoanOutcome],
         now: Time,
     ) -> Result<(), Error> {
-        let as_of = self.options.as_of;
         let zone = self.input.zone();
-        let has_time_of_day = zone.day_number(as_of.just_before()) == zone.day_number(as_of);
+        let as_of = |id: ItemId| self.items.get(id).data.as_of;
+        let is_whole_day = |at: Time| zone.day_number(at.just_before()) < zone.day_number(at);
         let superseded: Vec<_> = batch
             .iter()
             .zip(outcomes)
-            .filter(|(_, it)| it.result() == LoanResult::Superseded)
+            .filter(|(id, it)| it.result() == LoanResult::Superseded && is_whole_day(as_of(**id)))
             .map(|(id, _)| *id)
             .collect();
-        if has_time_of_day || superseded.is_empty() {
+        if superseded.is_empty() || self.options.backfill {
             return Ok(());
         }
 
         let mut request = self.request(superseded.iter().copied());
         request.ignore_quota = true;
-        let end_of_day = zone.day_later(as_of).just_before().min(now);
-        for report in &mut request.loans {
+        for (report, id) in request.loans.iter_mut().zip(&superseded) {
+            let end_of_day = zone.day_later(as_of(*id)).just_before().min(now);
             report.as_of = Some(timestamp(end_of_day));
         }
         let outcomes = node.call(&PreviewLoans(request)).await?.outcomes;
@@ -47,21 +47,20 @@ impl Plan {
             .iter()
             .map(|id| self.items.key(*id).to_owned())
             .collect();
-        let mut repeated = node.call(&v1::GetLoansRequest { loans }).await?.loans;
-        // Such a row was stored before the later report, which is therefore known to be newer.
-        repeated.retain(|loan| {
-            loan.history
-                .iter()
-                .any(|it| it.as_of == Some(timestamp(as_of)))
-        });
+        let stored = node.call(&v1::GetLoansRequest { loans }).await?.loans;
 
         for (id, outcome) in superseded.into_iter().zip(outcomes) {
-            if repeated.iter().any(|it| it.loan == self.items.key(id)) {
-                continue;
-            }
-            let has = |kind| outcome.statements.iter().any(|it| it.kind() == kind);
-            let ends = has(DerivedKind::Cure) || has(DerivedKind::Withdrawal);
-            if outcome.result() == LoanResult::Applied && ends && !has(DerivedKind::Flag) {
+            // A row that was stored before the later report is known to be older.
+            let as_of = Some(timestamp(self.items.get(id).data.as_of));
+            let loan = stored.iter().find(|it| it.loan == self.items.key(id));
+            let is_repeated = loan.is_some_and(|it| it.history.iter().any(|it| it.as_of == as_of));
+
+            let is_change = |it: &v1::DerivedStatement| match it.kind() {
+                DerivedKind::Flag => !it.history,
+                kind => matches!(kind, DerivedKind::Cure | DerivedKind::Withdrawal),
+            };
+            let has_effect = outcome.statements.iter().any(is_change);
+            if outcome.result() == LoanResult::Applied && has_effect && !is_repeated {
                 self.set(id, RowOutcome::Refused, &cause!(SameDay));
             }
         }

@@ -107,6 +107,10 @@ pub struct Changes {
     pub changes: u64,
     /// Flagged as before, with a later date.
     pub renewals: u64,
+    /// In arrears as before, so that an earlier flag still covers them.
+    pub still_flagged: u64,
+    /// In arrears, but not flagged because they have lost a dispute.
+    pub blocked: u64,
 }
 
 /// The loans that have to wait for the quota or the daily limit.
@@ -143,7 +147,7 @@ pub struct Plan {
     pub feed: String,
     /// The loans that do not fit the quota or the daily limit now.
     pub remaining: Option<Remaining>,
-    /// How many stored reports have a flag or cure that does not count.
+    /// How many stored reports have a flag or cure that does not count, other than those of blocked loans.
     pub not_in_effect: u64,
     /// The loans that [`Self::withheld`] counts.
     withheld: BTreeSet<ItemId>,
@@ -197,6 +201,8 @@ enum Class {
     Exempt,
     Sale,
     Other,
+    StillFlagged,
+    Blocked,
     Change,
     Renewal,
 }
@@ -243,9 +249,12 @@ impl LoanList {
             .filter(|it| it != NOT_COMPLETE && !options.backfill && !options.correction);
         let mut reader = LoanReader {
             options: &options,
+            zone: source.zone(map).clone(),
+            as_of: options.as_of,
             end_of_day: source.zone(map).day_later(options.as_of).just_before(),
             has_days_of_running_loans: map.has_days_of_running_loans(),
             has_due_dates: map.has_due_dates(),
+            has_due_instalments: map.has_due_instalments(),
             remainders: BTreeMap::new(),
             skipped: Vec::new(),
             negatives: NegativeAmounts::default(),
@@ -304,6 +313,11 @@ impl LoanList {
             keep_common_details(&mut input, &mut items, &group);
         }
         withhold_other_units(&mut input, &mut items);
+        let is_earlier = |id: &ItemId| items.get(*id).data.as_of < options.as_of;
+        let count = items.ids().filter(is_earlier).count();
+        input
+            .warnings
+            .extend((count > 0).then(|| cause!(OwnDay, count)));
 
         let LoanReader {
             remainders,
@@ -374,6 +388,8 @@ impl Changes {
             Class::Exempt => &mut self.exempt,
             Class::Sale => &mut self.sold,
             Class::Other => &mut self.others,
+            Class::StillFlagged => &mut self.still_flagged,
+            Class::Blocked => &mut self.blocked,
             Class::Change => &mut self.changes,
             Class::Renewal => &mut self.renewals,
         }
@@ -438,7 +454,7 @@ impl Plan {
             v1::LoanReport {
                 borrower: Some(Borrower::new(subjects(text.identifiers)).into()),
                 loan: text.key,
-                as_of: Some(timestamp(self.options.as_of)),
+                as_of: Some(timestamp(loan.as_of)),
                 status: loan.status.into(),
                 days_overdue: loan.days_overdue.into(),
                 applied_measure: loan.applied_measure.map(wire),
@@ -492,7 +508,8 @@ fn examples(input: &Input, items: &Items<Loan>, classes: &[Option<Class>]) -> Ve
                 Class::Repayment => "FLAG_ENDS",
                 Class::Exempt => "EXEMPT",
                 Class::Sale => "SOLD",
-                Class::Other => "NO_FLAG",
+                Class::Other | Class::Blocked => "NO_FLAG",
+                Class::StillFlagged => "FLAG_STAYS",
                 Class::Change => "FLAGGED",
                 Class::Renewal => "RENEWED",
             });

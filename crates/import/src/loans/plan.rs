@@ -7,7 +7,7 @@ use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans, Remarks};
 use interlock_i18n::msg;
 use interlock_record::{Span, Time};
-use interlock_tables::{Cause, cause};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 
 use super::standing::StandingFlags;
@@ -320,11 +320,6 @@ impl Plan {
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {
-            let field = outcome
-                .why_diagnostic
-                .as_ref()
-                .and_then(|it| it.arg("field"));
-            let is_about = |suffix: &str| field.is_some_and(|it| it.ends_with(suffix));
             let loan = self.items.get(id).data;
 
             let (reduced, warning) = match code(outcome) {
@@ -333,8 +328,8 @@ impl Plan {
                 DiagnosticCode::LoanConflict if !self.options.correction => {
                     (loan.without_details(), cause!(DetailsDiffer))
                 }
-                _ if is_about("].buyer") => (loan.without_details(), cause!(BadBuyer)),
-                _ if is_about("].application") => (
+                _ if is_about(outcome, "].buyer") => (loan.without_details(), cause!(BadBuyer)),
+                _ if is_about(outcome, "].application") => (
                     Loan {
                         has_application: false,
                         ..loan
@@ -407,6 +402,9 @@ impl Plan {
             LoanResult::Unchanged if self.options.complete_list.is_some() => Class::Other,
             // The row is unchanged, and sending it would write nothing.
             LoanResult::Unchanged => return,
+            _ if is_blocked(outcome) => Class::Blocked,
+            // A late report gets a history flag at most.
+            LoanResult::Superseded if !has_relief && !self.options.backfill => Class::Other,
             _ if is_in_arrears && code(outcome) == DiagnosticCode::LoanBelowMinimum => {
                 Class::Exempt
             }
@@ -417,14 +415,10 @@ impl Plan {
             // `order` turns this into a change if the flag differs from the loan's present one.
             _ if count > 0 && !has_relief => Class::Renewal,
             _ if is_over_limit || outcome.statements.iter().any(ends) => Class::Repayment,
-            _ if is_in_arrears && !outcome.standing_flag.is_empty() => Class::Renewal,
-            _ if outcome.already_signed => {
-                if is_in_arrears {
-                    Class::Renewal
-                } else {
-                    Class::Repayment
-                }
+            _ if is_in_arrears && (outcome.already_signed || !outcome.standing_flag.is_empty()) => {
+                Class::StillFlagged
             }
+            _ if outcome.already_signed => Class::Repayment,
             _ => Class::Other,
         };
 
@@ -502,9 +496,18 @@ impl Plan {
         }
 
         let why = &why;
+        let row = self.items.get(id).row;
         match outcome.result() {
             LoanResult::Refused if code(outcome) == DiagnosticCode::LoanNotShared => {
                 self.set(id, RowOutcome::Refused, &cause!(NoSharing));
+            }
+            // The node says that the date is missing, because it was left out.
+            LoanResult::Refused
+                if is_about(outcome, "].granted_at")
+                    && self.input.rows.is(row, CauseKind::UnreadGrant) =>
+            {
+                let cause = cause!(UnreadGrant).and(&cause!(NoLoanDate));
+                self.set(id, RowOutcome::Refused, &cause.under("granted_at"));
             }
             LoanResult::Refused | LoanResult::Unspecified => {
                 self.set(id, RowOutcome::Refused, &refused_cell(&remarks, |_| None));
@@ -528,7 +531,7 @@ impl Plan {
             _ if why.is_none() => {
                 self.input
                     .rows
-                    .confirm(self.items.get(id).row, RowOutcome::Applied, &Cause::NONE);
+                    .confirm(row, RowOutcome::Applied, &Cause::NONE);
             }
             _ => self.set(id, RowOutcome::Applied, why),
         }
@@ -541,6 +544,20 @@ pub(super) fn code(outcome: &v1::LoanOutcome) -> DiagnosticCode {
         .why_diagnostic
         .as_ref()
         .map_or_default(v1::Diagnostic::code)
+}
+
+/// Whether the node has refused the field whose path ends like this.
+fn is_about(outcome: &v1::LoanOutcome, suffix: &str) -> bool {
+    let problem = outcome.why_diagnostic.as_ref();
+    let field = problem.and_then(|it| it.arg("field"));
+    field.is_some_and(|it| it.ends_with(suffix))
+}
+
+/// Whether a lost dispute keeps the report's arrears from being flagged. That is no failure of the import.
+pub(super) fn is_blocked(outcome: &v1::LoanOutcome) -> bool {
+    use DiagnosticCode::{LoanDisputeLapsed, LoanDisputeUpheld};
+    outcome.result() == LoanResult::NotInEffect
+        && matches!(code(outcome), LoanDisputeUpheld | LoanDisputeLapsed)
 }
 
 /// Whether the report is stored, but its history flag has to wait for the quota or the daily

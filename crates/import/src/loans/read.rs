@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use interlock_i18n::msg;
 use interlock_record::{Measure, Span, Time};
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{Cause, CauseKind, Zone, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::{Claim, NegativeAmounts};
 use super::days::days_overdue;
 use super::details::{Amounts, application, buyer, why_left_out};
 use super::relief::unreadable_extras;
-use super::remainders::{without_remainder, without_waived_arrears};
+use super::remainders::{without_due_instalment, without_remainder, without_waived_arrears};
 use super::write_offs::{after_recovery, unused_sum, with_advice};
 use super::{Options, Sharing};
 use crate::map::field::Field;
@@ -28,6 +28,8 @@ pub(super) const MONTH: Span = Span::from_days(31);
 /// The loan state in a row. Its strings, such as the loan number, are in the item's [`Text`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Loan {
+    /// The import's date, or the row's own day if that is the day before.
+    pub as_of: Time,
     pub status: LoanStatus,
     pub days_overdue: u16,
     /// Set if the loan is in arrears.
@@ -46,12 +48,17 @@ pub(super) struct Loan {
 /// Reads the rows, and collects the facts for the checks that need the whole file.
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
+    pub zone: Zone,
+    /// The date of the current row.
+    pub as_of: Time,
     /// The last instant before a day has passed since the list's date.
     pub end_of_day: Time,
     /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
     pub has_days_of_running_loans: bool,
     /// See [`Map::has_due_dates`](crate::Map::has_due_dates).
     pub has_due_dates: bool,
+    /// See [`Map::has_due_instalments`](crate::Map::has_due_instalments).
+    pub has_due_instalments: bool,
     /// The current and repaid loans that still show an amount, each with that contradiction.
     pub remainders: BTreeMap<RowId, Cause>,
     /// The numbers and rows of those whose status says that they are not loans.
@@ -105,9 +112,10 @@ impl Reader for LoanReader<'_> {
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
         let key = number(row)?;
-        let as_of = self.options.as_of;
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
+        self.as_of = self.date_of(row);
+        let as_of = self.as_of;
 
         let grant = row.date(Field::GrantedAt);
         let unread_grant = match &grant {
@@ -184,6 +192,7 @@ impl Reader for LoanReader<'_> {
             identifiers,
         };
         let data = Loan {
+            as_of,
             status,
             days_overdue,
             applied_measure,
@@ -276,8 +285,20 @@ impl LoanReader<'_> {
         Ok(warning)
     }
 
-    /// The row's state, allowing for what ledgers leave behind when a loan is paid: a recovered
-    /// write-off, waived arrears, or a remainder for the node to judge.
+    /// The day that the row or its caption states, if that is the day before the import's. Under the
+    /// import's date, the row would overrule what has happened since.
+    fn date_of(&self, row: &Fields<'_>) -> Time {
+        let as_of = self.options.as_of;
+        let mut cells = row.all(Field::AsOf).chain(row.all(Field::ListDay));
+        let stated = cells.find_map(|it| it.date().or_else(|| Some(it.period()?.0)));
+        let is_day_before =
+            |at: &Time| self.zone.day_number(*at) + 1 == self.zone.day_number(as_of);
+        let own = stated.or(row.caption_day).filter(is_day_before);
+        own.filter(|_| !self.options.trust_as_of).unwrap_or(as_of)
+    }
+
+    /// The row's state, allowing for what ledgers show of a loan that is not late: a recovered write-off,
+    /// waived arrears, an instalment on its due date, or a remainder for the node to judge.
     fn final_state<'a>(
         &mut self,
         id: RowId,
@@ -300,7 +321,17 @@ impl LoanReader<'_> {
             return Ok((LoanStatus::Settled, 0, Some(warning.under(waived.title()))));
         }
 
-        let refusal = with_advice(refusal, row, &status, until);
+        let mut refusal = with_advice(refusal, row, &status, until);
+        if let Some((mut rest, status)) = without_due_instalment(row, status)
+            && let Ok(state @ (LoanStatus::Current, ..)) = self.state(&mut rest, status, granted_at)
+        {
+            if self.has_due_instalments {
+                *row = rest;
+                return Ok(state);
+            }
+            refusal = refusal.advise(msg!(advice_due_today));
+        }
+
         for paid in [LoanStatus::Settled, LoanStatus::Current] {
             if let Some(mut rest) = without_remainder(row, paid)
                 && let Ok(state) = self.state(&mut rest, status, granted_at)
@@ -354,7 +385,7 @@ impl LoanReader<'_> {
             row,
             status,
             ended.map(|it| it.0),
-            self.options.as_of,
+            self.as_of,
             self.has_due_dates,
         )?;
         let (status, basis) = reported(&ended, &days)?;
@@ -369,13 +400,12 @@ impl LoanReader<'_> {
         };
         row.check_end(meaning, basis)?;
 
-        let Options { as_of, .. } = *self.options;
         let claim = Claim {
             status,
             basis,
             days: &days,
             granted_at: &granted_at,
-            as_of,
+            as_of: self.as_of,
         };
         let warning = claim.check(row)?.or(claim.check_signs(row)?);
         Ok((status, days.as_ref().map_or(0, |it| it.0), warning))

@@ -16,8 +16,8 @@ use crate::map::field::Field;
 use crate::node::{MAX_BATCH, one_each};
 use crate::read::items::ItemId;
 use crate::read::rows::RowId;
-use crate::read::{Cell, Fields};
-use crate::{Error, RowOutcome};
+use crate::read::{Cell, Fields, Stated};
+use crate::{Error, RowOutcome, Status};
 
 /// The row without the sums that the node would judge in a report with this status; `None` if it
 /// would get no such sum.
@@ -66,6 +66,24 @@ pub(super) fn without_waived_arrears<'a>(row: &Fields<'a>) -> Option<(Fields<'a>
         _ => false,
     });
     Some((rest, first))
+}
+
+/// The row and its status without the arrears, if those may be an instalment on its due date.
+pub(super) fn without_due_instalment<'a>(
+    row: &Fields<'a>,
+    status: Stated<'a, Status>,
+) -> Option<(Fields<'a>, Stated<'a, Status>)> {
+    if !row.shows_due_instalment() {
+        return None;
+    }
+    let mut rest = row.clone();
+    rest.omit(|it| it.is_sum() && matches!(it.field(), Field::OverdueAmount | Field::Arrears));
+
+    let status = match status {
+        Some((Status::Overdue, cell)) => Some((Status::Running, cell)),
+        other => other,
+    };
+    Some((rest, status))
 }
 
 impl LoanList {

@@ -9,12 +9,17 @@ use interlock_tables::{WrittenDate, Zone, english_month, is_currency_sign, writt
 use crate::TermKind;
 use crate::map::SAME_UNIT;
 
+/// What the first and last days of calendars become with a year of two digits.
+const NO_DAYS: [&str; 3] = ["1999-12-3", "2000-01-01", "2001-01-01"];
+
 /// What a map says about all cells of a file.
 #[derive(Debug, Clone)]
 pub(crate) struct Notation {
     pub zone: Zone,
     /// The order of dates whose year comes last. Without it, they are not read.
     pub order: Option<DateOrder>,
+    /// Whether the map says that the year comes first, also in a date of six digits.
+    pub has_year_first: bool,
     pub decimal_mark: Option<char>,
     pub months: BTreeMap<String, &'static str>,
     pub symbols: BTreeMap<String, &'static str>,
@@ -44,6 +49,8 @@ pub(crate) struct NotationSamples {
     pub only: [Option<Sample>; 2],
     /// A cell that fits both.
     pub either: Option<Sample>,
+    /// A date of six digits, whose year may be first or last.
+    compact: Option<Sample>,
     /// Whether one of the former is certain. `26-01-05` is not, since its year may be the first number.
     is_certain: bool,
 }
@@ -69,8 +76,6 @@ pub(crate) struct Symbol<'a> {
 impl Notation {
     /// A date in digits, with its year first.
     pub(crate) fn date<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        /// What the first and last days of calendars become with a year of two digits.
-        const NO_DAYS: [&str; 3] = ["1999-12-3", "2000-01-01", "2001-01-01"];
         match self.order.and_then(|it| it.rewrite(&punctuated(text))) {
             Some(date) if has_short_year(text) && NO_DAYS.iter().any(|it| date.starts_with(it)) => {
                 "0".into()
@@ -86,6 +91,20 @@ impl Notation {
             }
             None => text.into(),
         }
+    }
+
+    /// A date of six digits, such as `260320`, with its year first; nothing unless the map gives its order.
+    pub(crate) fn compact_date(&self, text: &str) -> Option<String> {
+        let [first, second, third] = pairs(text)?;
+        let date = match self.order {
+            Some(order) => order.rewrite(&format!("{first}/{second}/{third}")),
+            None if self.has_year_first => {
+                DateOrder::DayFirst.rewrite(&format!("{third}/{second}/{first}"))
+            }
+            None => None,
+        }?;
+        let is_no_day = NO_DAYS.iter().any(|it| date.starts_with(it));
+        Some(if is_no_day { "0".to_owned() } else { date })
     }
 
     /// The number of a date's month. Between a day and a year, a word may begin like the English name.
@@ -218,6 +237,16 @@ pub(crate) fn is_foreign_date(text: &str) -> bool {
         || has_foreign_month(text)
 }
 
+/// The three parts of a number of six digits, if they could be those of a date in some order.
+fn pairs(text: &str) -> Option<[&str; 3]> {
+    if text.len() != 6 || !text.bytes().all(|it| it.is_ascii_digit()) {
+        return None;
+    }
+    let pairs = [&text[..2], &text[2..4], &text[4..]];
+    let is_month = |it: &&str| ("01"..="12").contains(it);
+    pairs[..2].iter().any(is_month).then_some(pairs)
+}
+
 fn has_short_year(date: &str) -> bool {
     date.split(|it: char| !it.is_ascii_digit())
         .all(|it| it.len() < 4)
@@ -341,6 +370,16 @@ impl NotationSamples {
         self.add(text, place, fits);
     }
 
+    pub(crate) fn add_compact_date(&mut self, text: &str, (title, line): (&str, u64)) {
+        if self.compact.is_none() && pairs(text).is_some() {
+            self.compact = Some(Sample {
+                text: text.to_owned(),
+                title: title.to_owned(),
+                line,
+            });
+        }
+    }
+
     /// The notations are a decimal point and a decimal comma.
     pub(crate) fn add_number(&mut self, text: &str, place: (&str, u64)) {
         let digits = text.trim_matches(|it: char| !it.is_ascii_digit());
@@ -389,6 +428,11 @@ impl NotationSamples {
     }
 
     pub(crate) fn all(&self) -> impl Iterator<Item = &Sample> {
+        self.separated().chain(&self.compact)
+    }
+
+    /// The samples other than a date of six digits.
+    pub(crate) fn separated(&self) -> impl Iterator<Item = &Sample> {
         self.only.iter().chain([&self.either]).flatten()
     }
 }

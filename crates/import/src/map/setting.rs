@@ -24,6 +24,8 @@ pub enum Setting {
     CaptionDate,
     /// Which date the days overdue are counted from, if no column counts them.
     DaysSince,
+    /// What an overdue amount means on a loan that is 0 days overdue.
+    ZeroDays,
     /// Whether other members count the running loans, unless the import says so itself.
     RunningLoans,
     /// The name of a list that has every outstanding loan of its kind.
@@ -42,13 +44,14 @@ pub enum Sharing {
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
         Self::DateFormat,
         Self::DecimalMark,
         Self::AmountUnit,
         Self::DaysApplyTo,
         Self::CaptionDate,
         Self::DaysSince,
+        Self::ZeroDays,
         Self::RunningLoans,
         Self::CompleteList,
         Self::AppliedMeasure,
@@ -63,6 +66,7 @@ impl Setting {
             Self::DaysApplyTo => "days_apply_to",
             Self::CaptionDate => "caption_date",
             Self::DaysSince => "days_since",
+            Self::ZeroDays => "zero_days",
             Self::RunningLoans => "running_loans",
             Self::CompleteList => "complete_list",
             Self::AppliedMeasure => "applied_measure",
@@ -80,6 +84,7 @@ impl Setting {
             Self::DaysApplyTo => &["running", "all"],
             Self::CaptionDate => &["none"],
             Self::DaysSince => &["due_date", "first_day"],
+            Self::ZeroDays => &["refuse", "due_today"],
             Self::RunningLoans => &["shared", "private", "per_import"],
             Self::CompleteList => &[NOT_COMPLETE],
             Self::AppliedMeasure => &[
@@ -165,6 +170,7 @@ impl Map {
         Notation {
             zone: self.zone().clone(),
             order,
+            has_year_first: self.setting(Setting::DateFormat) == Some("YMD"),
             decimal_mark,
             months: table(TermKind::Month),
             symbols: table(TermKind::Symbol),
@@ -200,6 +206,11 @@ impl Map {
 
     pub(crate) fn has_days_of_running_loans(&self) -> bool {
         self.setting(Setting::DaysApplyTo) == Some("running")
+    }
+
+    /// Whether an instalment is shown as overdue on its due date, with 0 days.
+    pub(crate) fn has_due_instalments(&self) -> bool {
+        self.setting(Setting::ZeroDays) == Some("due_today")
     }
 
     /// Whether `overdue_since` is the oldest unpaid due date, which may be in the future.

@@ -253,6 +253,18 @@ impl Captions {
         }
     }
 
+    /// The day of a sheet's list, if the map or a usual label selects one of its dates, and that is clear.
+    pub(super) fn day_of(&self, sheet: Option<&str>, map: &Map) -> Option<Time> {
+        let stated = map.setting(Setting::CaptionDate);
+        let is_selected = |it: &&CaptionDate| {
+            stated.map_or(it.is_labelled, |number| number.parse() == Ok(it.number))
+        };
+        let own = self.dates.iter().filter(|it| it.sheet.as_deref() == sheet);
+        // Of a range, the end counts.
+        let [(first, last), other] = own.rev().find(is_selected)?.readings;
+        (first == last && (first, last) == other).then_some(first)
+    }
+
     /// Compares a caption's date with the import's, and may warn. An error stops the import.
     pub(crate) fn check(
         &self,

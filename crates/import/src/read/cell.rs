@@ -1,5 +1,6 @@
 //! A cell with its field: what it says, and how a message names it.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
@@ -52,6 +53,22 @@ pub(crate) fn contradiction(one: &Cell<'_>, other: &Cell<'_>, why: &Message) -> 
             one.to_string().into(),
             other.to_string().into(),
         ))
+}
+
+/// The overdue amount among a row's cells, if it is more than a remainder, and all counts of days are 0.
+pub(crate) fn due_instalment<'a>(cells: impl Iterator<Item = Cell<'a>>) -> Option<Cell<'a>> {
+    const ONE_UNIT: u64 = 100;
+    let mut has_count = false;
+    let mut amount = None;
+    for cell in cells {
+        match cell.field() {
+            field if field.is_days() && cell.days() != Some(0) => return None,
+            field if field.is_days() => has_count = true,
+            Field::OverdueAmount if cell.amount() >= Some(ONE_UNIT) => amount = Some(cell),
+            _ => {}
+        }
+    }
+    amount.filter(|_| has_count)
 }
 
 impl<'a> Cell<'a> {
@@ -318,7 +335,12 @@ impl<'a> Cell<'a> {
         let notation = &self.label.notation;
         let text = self
             .literal()
-            .map(|it| notation.date(it))
+            .map(|it| {
+                let compact = self.field().is_date().then(|| notation.compact_date(it));
+                compact
+                    .flatten()
+                    .map_or_else(|| notation.date(it), Cow::Owned)
+            })
             .filter(|it| !is_no_date(it));
         text.map(|it| Ok(moment(&it, &notation.zone)?.at))
             .transpose()

@@ -3,7 +3,7 @@
 use interlock_record::{Country, Time, find_identifier};
 use interlock_tables::{Cause, Row, cause, clean};
 
-use super::cell::{Cell, Label, Stated, Title};
+use super::cell::{Cell, Label, Stated, Title, due_instalment};
 use super::column::Column;
 use crate::map::code::REFUSE;
 use crate::map::field::{Field, Qualifier};
@@ -22,6 +22,8 @@ pub(crate) struct Fields<'a> {
     pub(super) columns: &'a [Column],
     pub(super) row: Row<'a>,
     pub(super) has_rounded_ids: bool,
+    /// The day that a caption gives the list.
+    pub caption_day: Option<Time>,
 }
 
 impl<'a> Fields<'a> {
@@ -187,6 +189,16 @@ impl<'a> Fields<'a> {
             Some(cell) => Err(cell.blame(cause!(NotACode))),
             None => Ok(()),
         }
+    }
+
+    /// Whether it shows an amount as overdue with 0 days, as some systems do on an instalment's due date.
+    pub(crate) fn shows_due_instalment(&self) -> bool {
+        due_instalment(self.cells.iter().copied()).is_some()
+    }
+
+    /// The country of the node.
+    pub(crate) const fn country(&self) -> Country {
+        self.row.country
     }
 
     /// Keeps a field's unreadable cells from counting against the row. Returns whether there were any.

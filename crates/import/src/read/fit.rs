@@ -77,6 +77,7 @@ impl Mapping {
 
         is_own &= !self.map.has_days_of_running_loans()
             && !self.map.has_due_dates()
+            && !self.map.has_due_instalments()
             && self.map.notation().decimal_mark != Some(',')
             && self
                 .map
@@ -130,6 +131,7 @@ impl Mapping {
             Setting::AmountUnit => self.has_sums_without_unit(),
             Setting::DaysApplyTo => self.days_after_repayment.is_some(),
             Setting::DaysSince
+            | Setting::ZeroDays
             | Setting::RunningLoans
             | Setting::CompleteList
             | Setting::AppliedMeasure => false,
@@ -152,6 +154,7 @@ impl Mapping {
             (Setting::DateFormat, Some(order), _) => {
                 dates.misfit(usize::from(order == DateOrder::MonthFirst))
             }
+            (Setting::DateFormat, None, _) if notation.has_year_first => dates.separated().next(),
             (Setting::DateFormat, None, _) => dates.all().next(),
             (Setting::DecimalMark, _, Some(mark)) => numbers
                 .either
@@ -206,6 +209,10 @@ impl Mapping {
         {
             let cause = cause!(TooManyHeadings, count = MAX_CAPTIONS);
             return Err(Error::at(file, line, cause));
+        }
+
+        if let Some((line, cause)) = &self.scaled_twice {
+            return Err(Error::at(file, *line, cause.clone()));
         }
 
         let mut changes = Mistakes::new(file);

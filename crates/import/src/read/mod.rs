@@ -19,12 +19,12 @@ mod terms;
 pub(crate) mod unread;
 
 use interlock_record::Time;
-use interlock_tables::{ColumnUsage, Row, Skip, clean, is_rounded_id};
+use interlock_tables::{Cause, ColumnUsage, Formatted, Row, Skip, cause, clean, is_rounded_id};
 
 use self::captions::{CaptionPosition, Captions};
 pub(crate) use self::captions::{ImportDate, mask_caption};
 use self::cell::Label;
-pub(crate) use self::cell::{Cell, Stated, Title, contradiction};
+pub(crate) use self::cell::{Cell, Stated, Title, contradiction, due_instalment};
 pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
@@ -47,6 +47,12 @@ pub(crate) struct Mapping {
     pub numbers: NotationSamples,
     /// The days overdue of a repaid loan, if one has any.
     pub days_after_repayment: Option<String>,
+    /// The overdue amount of a loan that is 0 days overdue, if one has any.
+    pub due_instalment: Option<String>,
+    /// The first amount that both its number format and its unit would scale: its line, and the cause.
+    pub(super) scaled_twice: Option<(u64, Cause)>,
+    /// The day that a caption gives the current row's sheet.
+    caption_day: Option<Time>,
     pub cell_terms: CellTerms,
     /// Whether all rows have been read.
     pub is_read: bool,
@@ -83,6 +89,9 @@ impl Mapping {
             dates: NotationSamples::default(),
             numbers: NotationSamples::default(),
             days_after_repayment: None,
+            due_instalment: None,
+            scaled_twice: None,
+            caption_day: None,
             cell_terms: CellTerms::default(),
             is_read: false,
             has_rounded_ids: false,
@@ -181,7 +190,8 @@ impl Mapping {
         };
 
         let mut has_new_code = false;
-        for (column, raw) in self.sheets[sheet].1.iter_mut().zip(row.cells()) {
+        let columns = self.sheets[sheet].1.iter_mut();
+        for (index, (column, raw)) in columns.zip(row.cells()).enumerate() {
             column.is_filled = column.is_filled || !clean(raw).is_empty();
             if column.place.usage == ColumnUsage::Read("id_number") {
                 self.has_rounded_ids |= is_rounded_id(&clean(raw), row.country);
@@ -201,11 +211,21 @@ impl Mapping {
                     label,
                 };
                 let place = (column.place.name.as_str(), row.line);
+                if let Some(Formatted::Scaled(format)) = row.formatted_at(index)
+                    && cell.is_sum()
+                    && cell.multiple() > 1
+                {
+                    let cause = || cause!(ScaledTwice, format).under(cell.title());
+                    self.scaled_twice.get_or_insert_with(|| (row.line, cause()));
+                }
                 if cell.is_sum() || label.field.is_days() {
                     self.numbers.add_number(cell.text, place);
                     self.cell_terms.add_number(&cell, row.line);
                 } else if label.field.is_date() || label.field.is_event() {
                     self.dates.add_date(cell.text, place);
+                    if label.field.is_date() && label.field != Field::ListMonth {
+                        self.dates.add_compact_date(cell.text, place);
+                    }
                     self.cell_terms.add_date(&cell, row.line);
                 }
             }
@@ -216,6 +236,11 @@ impl Mapping {
             let late = days.find(|it| it.field().is_days() && it.has_figure());
             drop(days);
             self.days_after_repayment = late.map(|it| it.to_string());
+        }
+        if self.due_instalment.is_none() && !self.is_repaid() {
+            let cells = self.current().iter().flat_map(Column::cells);
+            let amount = due_instalment(cells).map(|it| it.to_string());
+            self.due_instalment = amount;
         }
         has_new_code
     }
@@ -251,6 +276,7 @@ impl Mapping {
             columns,
             row: self.with_bvn_mark(*row),
             has_rounded_ids: self.has_rounded_ids,
+            caption_day: self.caption_day,
         }
     }
 
@@ -261,6 +287,7 @@ impl Mapping {
     }
 
     fn read_names(&mut self, row: &Row<'_>) {
+        self.caption_day = self.captions.day_of(row.sheet, &self.map);
         let mut names = Vec::new();
         let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
         let subject = |wording: &str| {

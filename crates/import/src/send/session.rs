@@ -21,7 +21,7 @@ const MAX_NAME_CHARS: usize = 63;
 /// An import that the node has admitted.
 #[derive(Debug)]
 pub(crate) struct Session {
-    id: u64,
+    pub(crate) id: u64,
     pub(crate) is_approved: bool,
     /// Kept only if each item has to be proven.
     items: Option<ItemTree>,

@@ -15,6 +15,7 @@ mod node_context;
 mod questions;
 mod repayments;
 mod signs;
+mod workbooks;
 
 use interlock_record::{ActivityKind, Country, IdType, Measure, Time};
 

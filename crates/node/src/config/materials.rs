@@ -66,6 +66,7 @@ impl Config {
             retention,
             counter_use: self.counter_use(&charters),
             loans: self.loans.settings(self.time_zone.clone(), &peppers),
+            placeholders: Arc::new(peppers.tags_of(&placeholders)),
             ..self.local.settings()?
         };
 

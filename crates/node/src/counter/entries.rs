@@ -72,20 +72,25 @@ impl Counter {
         .await?;
 
         let now = node.now().micros();
-        let mut runs_by_id = BTreeMap::<_, bool>::new();
+        let mut by_id = BTreeMap::new();
         for entry in self.find_entries(node, &wanted).await? {
-            let is_running = entry.is_running(now);
-            *runs_by_id.entry(entry.id).or_default() |= is_running;
+            let state = if !entry.is_running(now) {
+                CounterEntry::Ended
+            } else if entry.senders.is_empty() {
+                CounterEntry::Running
+            } else {
+                CounterEntry::Recorded(entry.observed_at)
+            };
+            let known = by_id.entry(entry.id).or_insert(state);
+            if *known == CounterEntry::Ended {
+                *known = state;
+            }
         }
 
         for ((report, lost), wanted) in batch.reports.iter_mut().zip(lost).zip(wanted) {
-            let is_running = wanted.ids.iter().filter_map(|id| runs_by_id.get(id)).max();
-            report.entry = match (lost, is_running) {
-                (Some(dispute), _) => CounterEntry::Lost(dispute),
-                (None, Some(true)) => CounterEntry::Running,
-                (None, Some(false)) => CounterEntry::Ended,
-                (None, None) => CounterEntry::Unknown,
-            };
+            let found = wanted.ids.iter().filter_map(|id| by_id.get(id).copied());
+            let found = found.max_by_key(|it| *it != CounterEntry::Ended);
+            report.entry = lost.map(CounterEntry::Lost).or(found).unwrap_or_default();
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use anyhow::ensure;
 use interlock_engine::ledger::rows::PepperId;
@@ -28,7 +28,6 @@ pub struct Peppers {
     held: BTreeMap<PepperKey, (Pepper, Digest)>,
     /// The setting `unused_pepper_epochs`.
     unused_epochs: Vec<u32>,
-    hashed_placeholders: OnceLock<BTreeSet<SubjectTag>>,
 }
 
 /// A key of the setting `pepper`: an epoch such as `2`, or `2-5f0c9a1e` for the pepper of a
@@ -138,19 +137,15 @@ impl Peppers {
         Self {
             held: checked.collect(),
             unused_epochs,
-            hashed_placeholders: OnceLock::new(),
         }
     }
 
-    /// Whether it is the tag of one of [`Placeholders::hashed`]. Registered customers have only tags.
-    pub fn is_hashed_placeholder(&self, subject: SubjectTag) -> bool {
-        let tags = self.hashed_placeholders.get_or_init(|| {
-            let peppers = self.all().map(|(_, pepper)| pepper);
-            peppers
-                .flat_map(|it| Placeholders::hashed().map(move |id| tag(it, &id)))
-                .collect()
-        });
-        tags.contains(&subject)
+    /// The tags of the listed placeholders under every pepper.
+    pub fn tags_of(&self, placeholders: &Placeholders) -> BTreeSet<SubjectTag> {
+        let peppers = self.all().map(|(_, pepper)| pepper);
+        peppers
+            .flat_map(|it| placeholders.listed().iter().map(move |id| tag(it, id)))
+            .collect()
     }
 
     /// Checks the peppers against every scheduled charter version that names their epoch.

@@ -4,8 +4,9 @@
 //! gathers its facts. Nothing here affects readiness, because backends stop lending on degraded answers.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
-use interlock_engine::ledger::rows::{LoanListRow, RefusalsRow};
+use interlock_engine::ledger::rows::{ImportRow, ImportState, LoanListRow, RefusalsRow};
 use interlock_record::{Span, Time};
 use interlock_rules::charter::{Charter, Charters, ProtectionGap};
 use interlock_wire::sibling::NodeFacts;
@@ -16,6 +17,8 @@ use prost_types::Timestamp;
 const EXPIRY_NOTICE: Span = Span::from_days(30);
 /// The greatest age of the last backup.
 const BACKUP_WITHIN: Span = Span::from_days(2);
+/// The age at which an open import is listed, and the one at which it no longer is.
+const UNFINISHED_IMPORT_AGES: Range<Span> = Span::from_secs(3_600)..Span::from_days(7);
 /// The share of the budget at the counter from which it is listed. Drawdown checks stop at 80%.
 const BUDGET_PERCENT: u64 = 60;
 
@@ -36,6 +39,8 @@ pub struct Facts {
     pub refusals: RefusalsRow,
     /// The complete lists of loans.
     pub lists: Vec<LoanListRow>,
+    /// The latest imports, the newest first.
+    pub imports: Vec<ImportRow>,
     /// The time of the last backup. Without one, since when the node has been running.
     pub unsaved_since: Option<Time>,
     /// One for each of the member's nodes.
@@ -55,13 +60,16 @@ type Rule = fn(&Facts, &Charters, Time) -> Extent;
 
 /// Every condition, the most urgent first. Its code is also its `check` in `doctor`, and needs a sentence
 /// in the catalogue and a remedy in the troubleshooting guide.
-const RULES: [(&str, Rule); 20] = [
+const RULES: [(&str, Rule); 21] = [
     ("COUNTER", |facts, _, _| unusable_counter(facts)),
     ("FAILING_CALLS", |facts, _, _| failing_calls(facts)),
     ("NO_CUSTOMERS", |facts, _, _| no_customers(facts)),
     ("BRAKE", |facts, _, _| brake(facts)),
     ("MISSING_REPORTS", |facts, _, _| missing_reports(facts)),
     ("REFUSED_REPORTS", |facts, _, _| refused_reports(facts)),
+    ("UNFINISHED_IMPORT", |facts, _, now| {
+        unfinished_imports(facts, now)
+    }),
     ("UNCONFIRMED_LIST", |facts, _, _| unconfirmed_lists(facts)),
     ("ABSENT_LOANS", |facts, _, _| absent_loans(facts)),
     ("UNREPORTED_ARREARS", |facts, _, _| {
@@ -209,6 +217,21 @@ fn missing_reports(facts: &Facts) -> Extent {
         return Extent::default();
     }
     Extent::new(reporting.unreported_loans, time(reporting.unreported_since))
+}
+
+/// A later import of the same kind and list has made up for an open one.
+fn unfinished_imports(facts: &Facts, now: Time) -> Extent {
+    let mut finished = BTreeSet::new();
+    let open = facts.imports.iter().filter(|import| {
+        let source = (import.file.kind, &import.file.list);
+        if import.state() == ImportState::Finished {
+            finished.insert(source);
+        }
+        import.state() == ImportState::Open && !finished.contains(&source)
+    });
+    let starts = open.filter_map(|it| Time::from_micros(it.started_at));
+    let listed = starts.filter(|at| UNFINISHED_IMPORT_AGES.contains(&now.since(*at)));
+    Extent::of_cases(listed.map(Some))
 }
 
 fn refused_reports(facts: &Facts) -> Extent {

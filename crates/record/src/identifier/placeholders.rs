@@ -6,7 +6,8 @@ use std::str::FromStr as _;
 
 use zeroize::Zeroizing;
 
-use super::{Country, IdentifierError, Normalised, normalise_in};
+use super::schemes::{is_generic_curp, is_masked_pan};
+use super::{Country, IdentifierError, Normalised, normalise, normalise_in};
 use crate::{IdType, NEWEST_RULES, UnknownTerm};
 
 /// The program's own list.
@@ -15,7 +16,11 @@ const HASHED: &str = include_str!("hashed_placeholders.txt");
 
 /// Known placeholders.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Placeholders(BTreeMap<IdType, BTreeSet<String>>);
+pub struct Placeholders {
+    /// The listed values, as they are compared.
+    compared: BTreeMap<IdType, BTreeSet<String>>,
+    listed: Vec<Normalised>,
+}
 
 /// What is wrong with a line of a list of placeholders.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -34,10 +39,21 @@ pub enum BadPlaceholder {
 impl Default for Placeholders {
     /// Those that the program knows.
     fn default() -> Self {
-        let mut known = Self(BTreeMap::new());
+        let mut known = Self {
+            compared: BTreeMap::new(),
+            listed: Vec::new(),
+        };
         known
             .add(LIST, Country::CHINA)
             .expect("a test reads the list");
+
+        let hashes = HASHED
+            .lines()
+            .flat_map(|it| it.split_whitespace().take_while(|it| *it != "#"));
+        for hash in hashes {
+            let id = normalise(IdType::Device, hash, NEWEST_RULES);
+            known.insert(id.expect("a test reads the list"));
+        }
         known
     }
 }
@@ -54,19 +70,24 @@ impl Placeholders {
             if line.is_empty() || line.starts_with('#') {
                 continue;
             }
-            let (id_type, text) = placeholder(line, home).map_err(|error| (number, error))?;
-            self.0.entry(id_type).or_default().insert(text);
+            self.insert(placeholder(line, home).map_err(|error| (number, error))?);
         }
         Ok(())
     }
 
-    /// The device ids that result when an app hashes a placeholder, and `default`. They are not among
-    /// the known placeholders, because stored records may have flags on them.
-    pub fn hashed() -> impl Iterator<Item = Normalised> {
-        let values = HASHED
-            .lines()
-            .flat_map(|it| it.split_whitespace().take_while(|it| *it != "#"));
-        values.filter_map(|it| normalise_in(Country::CHINA, IdType::Device, it, NEWEST_RULES).ok())
+    fn insert(&mut self, id: Normalised) {
+        let known = self.compared.entry(id.id_type()).or_default();
+        known.insert(compared(&id).to_string());
+
+        let newest = normalise(id.id_type(), id.reveal(), NEWEST_RULES);
+        self.listed.extend(newest.ok().filter(|it| *it != id));
+        self.listed.push(id);
+    }
+
+    /// The listed values, in the spelling of each version of the rules. Those that only a pattern describes are
+    /// not among them.
+    pub fn listed(&self) -> &[Normalised] {
+        &self.listed
     }
 
     /// Whether an identifier is nobody's.
@@ -76,27 +97,28 @@ impl Placeholders {
         let is_nothing = match id.id_type() {
             IdType::Device => text.bytes().all(|byte| byte == b'0'),
             IdType::Passport | IdType::TravelPermit => repeats_one_character(text),
-            IdType::IdNumber => id
-                .foreign_number()
-                .is_some_and(|it| repeats_one_character(it.trim_start_matches('0'))),
+            IdType::IdNumber => id.foreign_number().is_some_and(|it| {
+                repeats_one_character(it.trim_start_matches('0'))
+                    || (text.starts_with("MEX") && is_generic_curp(it))
+                    || (text.starts_with("IND") && is_masked_pan(it))
+            }),
             IdType::Phone | IdType::BankCard | IdType::ResidencePermit => false,
         };
         is_nothing
             || self
-                .0
+                .compared
                 .get(&id.id_type())
                 .is_some_and(|listed| listed.contains(text))
     }
 }
 
-fn placeholder(line: &str, home: Country) -> Result<(IdType, String), BadPlaceholder> {
+fn placeholder(line: &str, home: Country) -> Result<Normalised, BadPlaceholder> {
     let (id_type, value) = line
         .split_once(char::is_whitespace)
         .ok_or(BadPlaceholder::NoValue)?;
     let id_type = IdType::from_str(id_type).map_err(BadPlaceholder::IdType)?;
     let rules = id_type.since_rules();
-    let id = normalise_in(home, id_type, value, rules).map_err(BadPlaceholder::Identifier)?;
-    Ok((id.id_type(), compared(&id).to_string()))
+    normalise_in(home, id_type, value, rules).map_err(BadPlaceholder::Identifier)
 }
 
 /// Whether the number of a document is one character again and again, after the letters with which it may begin.
@@ -123,7 +145,6 @@ fn compared(id: &Normalised) -> Zeroizing<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::normalise;
 
     #[test]
     fn what_many_people_have_is_nobody() {
@@ -143,6 +164,13 @@ mod tests {
             (IdType::IdNumber, "BRA 111.111.111-11"),
             (IdType::IdNumber, "KEN 9999999"),
             (IdType::IdNumber, "MEX XEXX010101HNEXXXA4"),
+            (IdType::IdNumber, "MEX XEXX010101MNEXXXA4"),
+            (IdType::IdNumber, "MEX XEXX010101MNEXXXA8"),
+            (IdType::IdNumber, "IND XXXPK4821X"),
+            (IdType::IdNumber, "BRA 123.456.789-09"),
+            (IdType::IdNumber, "NGA 12345678901"),
+            (IdType::Device, "9F89C84A559F573636A47FF8DAED0D33"),
+            (IdType::Device, "Default"),
             (IdType::Phone, "+86 138 0013 8000"),
             (IdType::BankCard, "4242 4242 4242 4242"),
             (IdType::Passport, "CN G00000000"),
@@ -160,6 +188,8 @@ mod tests {
             (IdType::Device, "unknown-1"),
             (IdType::Device, "13800138000"),
             (IdType::IdNumber, "11010519491231002X"),
+            (IdType::IdNumber, "IND XXXPK4821K"),
+            (IdType::IdNumber, "KEN 12345678"),
             (IdType::Phone, "13888888888"),
             (IdType::Passport, "DEU CFGHJKLM3"),
             (IdType::Passport, "DEU C0FX0GT0H"),
@@ -170,18 +200,15 @@ mod tests {
     }
 
     #[test]
-    fn every_listed_device_has_a_hash_that_calls_accept() {
+    fn the_hash_of_a_listed_device_is_nobody_either() {
         use sha2::{Digest as _, Sha256};
 
-        let (known, hashed) = (
-            Placeholders::default(),
-            Placeholders::hashed().collect::<Vec<_>>(),
-        );
+        let known = Placeholders::default();
         for device in LIST.lines().filter_map(|it| it.strip_prefix("DEVICE ")) {
             let hash = crate::hex(&Sha256::digest(device)[..]);
-            assert!(hashed.iter().any(|it| it.reveal() == hash), "{device}");
+            let id = normalise(IdType::Device, &hash, NEWEST_RULES).expect("it is valid");
+            assert!(known.contains(&id), "{device}");
         }
-        assert!(!hashed.iter().any(|it| known.contains(it)));
     }
 
     #[test]

@@ -172,7 +172,7 @@ const fn pan_allows(index: usize, c: char) -> bool {
     }
 }
 
-/// The fourth letter is the type of holder, such as P for a person, which rules out masked numbers and ABCDE1234F.
+/// The fourth letter is the type of holder, such as P for a person, which rules out ABCDE1234F and most masks.
 /// The last letter is a check character, but its formula is not published.
 fn pan(number: &str) -> Checked {
     require(
@@ -180,6 +180,11 @@ fn pan(number: &str) -> Checked {
         NumberFault::Impossible,
     )?;
     serial(number)
+}
+
+/// Whether a PAN in upper case is masked as in tax statements, such as XXXPK4821X.
+pub fn is_masked_pan(number: &str) -> bool {
+    number.len() == 10 && number.starts_with("XXX") && number.ends_with('X')
 }
 
 /// Each of the last two digits checks all before it, modulo 11, with weights from 2 on the right.
@@ -204,6 +209,11 @@ const fn curp_allows(index: usize, c: char) -> bool {
         10 => matches!(c.to_ascii_uppercase(), 'H' | 'M' | 'X'),
         _ => c.is_ascii_alphanumeric(),
     }
+}
+
+/// Whether a CURP is the one for people who have none. It is used with either sex, and with any check digit.
+pub(super) fn is_generic_curp(number: &str) -> bool {
+    number.starts_with("XEXX010101") && number.get(11..17) == Some("NEXXXA")
 }
 
 fn curp(number: &str) -> Checked {
@@ -232,5 +242,8 @@ fn curp(number: &str) -> Checked {
         .zip(1..)
         .map(|(value, weight)| value * weight)
         .sum();
-    require(sum.is_multiple_of(10), NumberFault::CheckDigit)
+    require(
+        sum.is_multiple_of(10) || is_generic_curp(number),
+        NumberFault::CheckDigit,
+    )
 }

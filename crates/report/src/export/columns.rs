@@ -70,6 +70,7 @@ pub(super) const DECISIONS: &[Column<SubjectView>] = &[
     ("announced", |it| measure(it.consortium.announced)),
     ("effective", |it| measure(it.consortium.effective)),
     ("since", |it| time(it.consortium.since)),
+    ("result", |it| measure(it.result())),
 ];
 
 pub(super) const CUSTOMERS: &[Column<SubjectView>] = &[
@@ -89,6 +90,7 @@ pub(super) const CUSTOMERS: &[Column<SubjectView>] = &[
     ("since", |it| time(it.consortium.since)),
     ("subject", |it| text(&it.subject)),
     ("outdated", |it| customer(it, |it| Value::Bool(it.outdated))),
+    ("result", |it| measure(it.result())),
 ];
 
 pub(super) const FLAGS: &[Column<FlagRow>] = &[
@@ -255,6 +257,7 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
     }),
     ("disputed", |it| Value::Bool(it.disputed)),
     ("mild", |it| Value::Bool(it.mild)),
+    ("result", |it| measure(Term::from_wire(it.result))),
 ];
 
 /// The number of columns in an audit export without a filter.
@@ -367,7 +370,7 @@ fn arrears(loan: &v1::ExposedLoan, field: fn(v1::ArrearsElsewhere) -> Value) -> 
 }
 
 fn measure(measure: Term<Measure>) -> Value {
-    term(measure, |measure| msg!(report_measure, measure))
+    term(measure, |measure| msg!(ui_measure, measure))
 }
 
 fn act(act: &str) -> Message {

@@ -8,6 +8,7 @@ pub use spreadsheet::as_text;
 use std::io::{self, Write};
 
 use interlock_client::{Client, Error, Language, v1};
+use interlock_i18n::Message;
 use serde::{Serialize, Serializer};
 
 use self::columns::{
@@ -103,6 +104,12 @@ impl Export {
     /// The node and its state. Check it again after [`Self::write`]: the node may have become degraded.
     pub const fn source(&self) -> &Source {
         &self.parts.source
+    }
+
+    /// [`Source::unheard`], if the rows depend on what other members report.
+    pub fn unheard(&self) -> Option<Message> {
+        let has_measures = matches!(self.request, Request::Decisions(_) | Request::Exposure(_));
+        self.source().unheard().filter(|_| has_measures)
     }
 
     /// Writes all rows, and returns their number. Only one message is in memory at a time.

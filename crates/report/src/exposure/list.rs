@@ -167,7 +167,7 @@ impl List<'_> {
         let state = msg!(
             exposure_state,
             state,
-            amount = overdue.map(Balance::rounded),
+            amount = overdue.map(Balance::exact),
             date = day(loan.as_of).unwrap_or_default()
         );
 
@@ -176,8 +176,11 @@ impl List<'_> {
             report_because,
             because = AppliedBecause::from(loan.applied_because())
         );
+        let is_own = loan.result > loan.apply;
         let measure_notes = [
+            is_own.then(|| msg!(exposure_own, measure = name(loan.apply))),
             day(loan.apply_since)
+                .filter(|_| !is_own)
                 .map(|since| msg!(exposure_period, since, until = day(loan.apply_until))),
             (loan.decided != loan.apply)
                 .then(|| msg!(exposure_decided, measure = name(loan.decided), because)),
@@ -204,8 +207,8 @@ impl List<'_> {
         Row {
             name: (self.name)(loan),
             state,
-            balance: Balance::reported(&loan.balance).map(Balance::rounded),
-            apply: Term::from_wire(loan.apply),
+            balance: Balance::reported(&loan.balance).map(Balance::exact),
+            apply: Term::from_wire(loan.result),
             measure_notes: measure_notes.into_iter().flatten().collect(),
             elsewhere: msg!(exposure_lenders, count = loan.other_lenders, reasons),
             elsewhere_notes: arrears.into_iter().chain(dispute).collect(),

@@ -67,11 +67,9 @@ impl Summary<'_> {
         }
 
         let balance = match listed.balance.zip(book.balance) {
-            Some((part, whole)) => msg!(
-                exposure_balance,
-                part = part.rounded(),
-                whole = whole.rounded()
-            ),
+            Some((part, whole)) => {
+                msg!(exposure_balance, part = part.exact(), whole = whole.exact())
+            }
             None => msg!(exposure_no_balance),
         };
         msg!(
@@ -215,7 +213,5 @@ fn borrowers(total: &Total) -> String {
 }
 
 fn balance(total: &Total) -> String {
-    total
-        .balance
-        .map_or_else(|| "–".to_owned(), Balance::rounded)
+    total.balance.map_or_else(|| "–".to_owned(), Balance::exact)
 }

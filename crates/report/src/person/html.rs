@@ -18,6 +18,7 @@ impl PersonReport {
         let mut document = Document::new(&self.source, language);
         document.facts.extend(self.identity());
         document.facts.extend(self.losses());
+        document.warnings.extend(self.source.unheard());
         document
             .warnings
             .extend(self.limitations.iter().map(|it| it.message()));
@@ -86,7 +87,7 @@ impl PersonReport {
             Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how));
 
         let next = part.lasting_change.as_ref().and_then(|next| {
-            let measure = msg!(report_measure, measure = next.measure);
+            let measure = msg!(ui_measure, measure = next.measure);
             Some(msg!(
                 report_next_measure,
                 date = self.date(next.at?),
@@ -197,7 +198,7 @@ impl PersonReport {
     fn follow_ups_section(&self) -> Section {
         let content = |it: &FollowUp| {
             let cure = it.cure.map(|kind| msg!(report_cure, kind));
-            let measure = it.receipt.map(|measure| msg!(report_measure, measure));
+            let measure = it.receipt.map(|measure| msg!(ui_measure, measure));
             let text = cure.or(measure.map(|measure| msg!(report_receipt, measure)));
             let withdrawn = it
                 .withdrawn_at
@@ -394,7 +395,7 @@ impl PersonReport {
     fn actions_section(&self) -> Section {
         let action = |it: &Action| {
             Cell::words(msg!(report_act, act = it.entry.act))
-                .note(it.measure.map(|measure| msg!(report_measure, measure)))
+                .note(it.measure.map(|measure| msg!(ui_measure, measure)))
                 .note(it.until.map(|at| msg!(report_until, date = self.date(at))))
         };
         Section::table(

@@ -222,7 +222,7 @@ impl ResultsReport {
             *sums.entry(side(row.measures)).or_default() += row.loans;
         }
         sums.into_iter()
-            .map(|(measure, loans)| (msg!(report_measure, measure), loans))
+            .map(|(measure, loans)| (msg!(ui_measure, measure), loans))
             .collect()
     }
 

@@ -153,6 +153,9 @@ impl LeaderScrape {
 
         let help = "Known feed positions with two conflicting records";
         to.counter("equivocations", help, counters.equivocations);
+        let help = "When the last of them became known; absent before the first";
+        let last = counters.last_equivocation_at.and_then(Time::from_micros);
+        to.moment("last_equivocation_timestamp_seconds", help, last);
         to.counter(
             "late_records",
             "Records that arrived late",

@@ -38,8 +38,8 @@ impl Driver<'_> {
             self.compare(
                 Check::Report,
                 what,
-                &Some(row.apply()),
-                &decision.map(|it| it.apply()),
+                &Some((row.apply(), row.result())),
+                &decision.map(|it| (it.apply(), it.result())),
             );
         }
 

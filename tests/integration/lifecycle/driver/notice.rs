@@ -63,6 +63,7 @@ impl Driver<'_> {
         let may_have_locked = accounts.any(|(loan, it)| {
             loan.0 == lender
                 && (it.suppresses_arrears_of(person)
+                    || it.has_lost_in_arrears(person)
                     || it.has_unflagged_arrears_under_dispute(person))
         });
         if has_locked || !(is_split || may_have_locked) {

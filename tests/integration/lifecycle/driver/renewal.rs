@@ -1,4 +1,4 @@
-//! Registers a customer with a new passport, and then corrects the registration back.
+//! Registers a customer with new documents, and then corrects the registration back.
 
 use interlock_wire::v1::{self, DiagnosticCode, IdType, Measure};
 
@@ -8,7 +8,12 @@ use crate::lifecycle::history::Renewal;
 use crate::lifecycle::violation::Check;
 use crate::support::calls::lookup_request;
 
-const PASSPORT: Identifier = Identifier(IdType::Passport, "DEU C01X00T47");
+/// One of each type, because a registration keeps the documents of a type that it lacks.
+const NEW_DOCUMENTS: [Identifier; 3] = [
+    Identifier(IdType::IdNumber, "999999199001010171"),
+    Identifier(IdType::Passport, "DEU C01X00T47"),
+    Identifier(IdType::TravelPermit, "H76543299"),
+];
 
 impl Driver<'_> {
     pub(super) async fn reregister(
@@ -41,10 +46,8 @@ impl Driver<'_> {
                     .count(),
             )
         };
-        let (new, all) = (
-            [PASSPORT.subject()],
-            [&original.identifiers[..], &[PASSPORT.subject()]].concat(),
-        );
+        let new = NEW_DOCUMENTS.map(Identifier::subject);
+        let all = [&original.identifiers[..], &new].concat();
         if how == Renewal::Overlapping {
             register(&all, false).await?;
         }
@@ -70,7 +73,7 @@ impl Driver<'_> {
         let got = self.measure_on(lender, stranger).await?;
         self.compare(
             Check::Lookup,
-            "the measure on a released passport",
+            "the measure on the released documents",
             &got,
             &Measure::None,
         );

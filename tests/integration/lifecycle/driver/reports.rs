@@ -153,7 +153,8 @@ impl Driver<'_> {
             }),
             ..Default::default()
         });
-        self.casework(lender)
+        let case = self
+            .casework(lender)
             .get_case(v1::GetCaseRequest {
                 borrower,
                 purpose,
@@ -171,7 +172,8 @@ impl Driver<'_> {
             .flat_map(|it| &it.lookups)
             .map(v1::LoggedLookup::apply)
             .collect();
-        let expected = vec![self.look_up(lender).await?[person as usize].apply()];
+        let decision = case.into_inner().explanation.and_then(|it| it.decision);
+        let expected = Vec::from_iter(decision.map(|it| it.result()));
         self.compare(
             Check::Report,
             format!("the look-ups of {person:?} at {lender:?}"),

@@ -121,6 +121,12 @@ impl Account {
         stored.is_some() && stored == self.suppressed && self.flag.is_none()
     }
 
+    /// Whether this person's stored report has arrears, and the loan has lost their dispute.
+    pub(crate) fn has_lost_in_arrears(&self, person: Person) -> bool {
+        let stored = self.stored().filter(|it| it.borrower == person);
+        stored.and_then(Report::flag).is_some() && self.lost_at[person as usize].is_some()
+    }
+
     /// Whether the loan has lost this person's dispute that it is not theirs.
     pub(crate) fn is_denied_by(&self, person: Person) -> bool {
         self.lost_at[person as usize].is_some() && self.repaid_flag_at.is_none()
@@ -261,8 +267,11 @@ impl Account {
         let is_new =
             report.new_facts == Some(Facts::Reinstatement) || self.follows_upheld_repayment(report);
         let lost_at = &mut self.lost_at[borrower as usize];
-        let needs_new_facts = lost_at.is_some() && report.api == Api::Reports;
-        if Some(as_of) <= self.cleared_at[borrower as usize] || (needs_new_facts && !is_new) {
+        // A backend's own flag never ends a block.
+        if lost_at.is_some() && report.api == Api::Statements {
+            return Answer::Stale;
+        }
+        if Some(as_of) <= self.cleared_at[borrower as usize] || (lost_at.is_some() && !is_new) {
             self.suppressed = Some(report);
             return Answer::Suppressed;
         }

@@ -1,4 +1,4 @@
-//! A customer who is registered again with a passport that nobody has flagged.
+//! A customer who is registered again with documents that nobody has flagged.
 
 use interlock_wire::v1::Measure;
 
@@ -21,7 +21,7 @@ impl Model {
             && !self.split.contains(&person)
     }
 
-    /// The measure on a customer whose only identifier is the new passport, and the number of actions
+    /// The measure on a customer who has only the new documents, and the number of actions
     /// that stay behind.
     pub(crate) fn renewed(&self, lender: Lender, person: Person, how: Renewal) -> (Measure, usize) {
         let local = self.between(lender, person);

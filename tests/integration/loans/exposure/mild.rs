@@ -93,13 +93,14 @@ async fn unpaid_arrears_without_a_measure_are_a_group_of_their_own() {
 
     let csv = cli(acme, "", "export exposure --purpose test --include-mild");
     let csv = csv.expect("it is exported");
-    let last_cell = |start: &str| {
+    let mild_cell = |start: &str| {
         let line = csv.lines().find(|it| it.contains(start)).expect(start);
-        line.rsplit(',').next().expect("a cell")
+        // Only `result` follows it.
+        line.rsplit(',').nth(1).expect("a cell")
     };
-    assert_eq!(last_cell("days_overdue"), "\"mild\"");
-    assert_eq!(last_cell("\"mild\",\"CURRENT"), "\"true\"");
-    assert_eq!(last_cell("\"measure\",\"CURRENT"), "\"false\"");
+    assert_eq!(mild_cell("days_overdue"), "\"mild\"");
+    assert_eq!(mild_cell("\"mild\",\"CURRENT"), "\"true\"");
+    assert_eq!(mild_cell("\"measure\",\"CURRENT"), "\"false\"");
 
     let page = cli(acme, "", "report exposure --purpose test --lang en").expect("a page");
     for expected in [

@@ -224,6 +224,7 @@ async fn rows_and_totals_cover_the_running_loans_with_trouble_elsewhere() {
         on_time: true,
         borrower: row.borrower.clone(),
         apply: Measure::Lock.into(),
+        result: Measure::Lock.into(),
         applied_because: AppliedBecause::Decided.into(),
         apply_since: row.apply_since,
         apply_until: row.apply_until,

@@ -18,7 +18,7 @@ use tonic_types::StatusExt as _;
 use super::super::check::{ApplicantRows, Application, decide_application, read_applicant};
 use super::super::keeping::{FeedFindings, keep_check};
 use super::{CounterSharing, entries};
-use crate::borrower::{Applicant, add_hashed_placeholders, is_counted};
+use crate::borrower::{Applicant, add_placeholder_devices, is_counted};
 use crate::requests::person::Origin;
 
 impl CounterSharing<'_> {
@@ -116,17 +116,18 @@ impl CounterSharing<'_> {
         application: &Application,
         mut rows: ApplicantRows,
         reply: CallResponse,
-        mut answer: Answer,
+        answer: Answer,
         at: Time,
     ) -> v1::CheckApplicationResponse {
         let node = self.node;
-        add_hashed_placeholders(node, &rows.profile, &mut answer.shared);
         let shared = answer.shared.into_iter().filter_map(|identifier| {
             Some(v1::SharedIdentifier {
                 index: place_in_request(&application.applicant, identifier.index)?,
                 ..identifier
             })
         });
+        let mut shared_identifiers = shared.collect();
+        add_placeholder_devices(&application.applicant, &mut shared_identifiers);
 
         let counted = answer.attributes.unwrap_or_default();
         let attributes = rows.attributes.take().map(|of_flags| v1::Attributes {
@@ -148,7 +149,7 @@ impl CounterSharing<'_> {
                 .into_iter()
                 .filter_map(|it| it.account)
                 .collect(),
-            shared_identifiers: shared.collect(),
+            shared_identifiers,
             counts_partial: answer.is_partial || node.counter_context.counts_are_partial(),
             counts_recovering: answer.is_recovering,
             ..decide_application(node, application, rows, at)
@@ -341,7 +342,7 @@ impl CounterSharing<'_> {
         let mut shared = Vec::new();
         for ((index, sent), known) in (0..).zip(&mut person.identifiers).zip(&profile.identifiers) {
             sent.is_counted = is_counted(profile, known, subject);
-            if (index as usize) < profile.given && self.node.is_linkable(known) {
+            if (index as usize) < profile.given && !known.may_be_document() {
                 shared.push(index);
             }
         }

@@ -1,10 +1,14 @@
-//! Asks the counter about a drawdown. The node reads its own rows of the loan only if the counter lacks it.
+//! Asks the counter about a drawdown. The counter may lag behind the node's own reports of the loan.
 
+use interlock_engine::ledger::rows::PackedLoanRow;
+use interlock_engine::ledger::{loan_key, row};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_node::counter::unavailable;
 use interlock_record::{ActivityKind, SubjectTag};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::{CallResponse, Drawdown, Identifier, MAX_IDENTIFIERS, Person};
+use interlock_wire::counter::{
+    CallResponse, Drawdown, EntryCopy, Identifier, MAX_IDENTIFIERS, Person,
+};
 use tonic::{Code, Status};
 
 use super::super::drawdown::{no_running_loan, personal_tags, reported_borrower};
@@ -28,6 +32,7 @@ impl CounterSharing<'_> {
             loan_ids: self.loan_ids(number, &tags),
             shared,
         };
+        self.check_not_ended(number, &drawdown.loan_ids).await?;
         if let Some(response) = self.try_drawdown(&drawdown).await? {
             return Ok(response);
         }
@@ -64,6 +69,24 @@ impl CounterSharing<'_> {
             Err(unavailable(
                 "the counter lacks this loan until the node has sent it again",
             ))
+        } else {
+            Err(no_running_loan())
+        }
+    }
+
+    /// Refuses a loan that a report has ended, unless another call has recorded it again since.
+    async fn check_not_ended(&self, number: &str, ids: &[Vec<u8>]) -> Result<(), Status> {
+        let store = self.node.store.clone();
+        let key = loan_key(number);
+        let stored = read_store(move || row::<PackedLoanRow>(&store, &key)).await?;
+        let Some(PackedLoanRow(loan)) = stored.filter(|it| it.0.has_ended()) else {
+            return Ok(());
+        };
+
+        let held = self.counter.held(&self.node.counter_context, ids).await?;
+        let mut entries = held.entries.iter().filter_map(EntryCopy::read);
+        if entries.any(|it| it.resumed_at.unwrap_or(it.recorded_at) > loan.reported_at) {
+            Ok(())
         } else {
             Err(no_running_loan())
         }

@@ -92,7 +92,7 @@ impl Notice<'_> {
         }
 
         let about = self.disputed(dispute);
-        let since = self.day(&dispute.since.unwrap_or_default());
+        let since = self.day(&dispute.received_at.or(dispute.since).unwrap_or_default());
         let shared = identifier(dispute.shared_id_type());
         if dispute.moot {
             return msg!(notice_dispute_moot, identifier = shared, about, since);

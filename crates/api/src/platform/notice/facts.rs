@@ -76,6 +76,9 @@ fn add_notice_facts(
 ) -> Result<(), LedgerError> {
     let all = context.evidence(&context.profile(borrower)?)?;
     part.arrears = reported_arrears(context, &all, at)?;
+    for dispute in &mut part.disputes {
+        dispute.received_at = super::received::received_at(context, dispute)?;
+    }
     if past.is_none() {
         add_pending_disputes(context, part, &all, at)?;
     }

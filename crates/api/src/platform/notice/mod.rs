@@ -4,6 +4,7 @@
 mod arrears;
 mod disputes;
 mod facts;
+mod received;
 
 use std::cmp::Reverse;
 
@@ -281,7 +282,7 @@ impl Notice<'_> {
         let change = part.lasting_change.unwrap_or_default();
         if part
             .reported_measure
-            .is_some_and(|own| own.measure() > change.measure())
+            .is_some_and(|own| own.measure() >= change.measure())
         {
             return lines;
         }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use interlock_engine::ledger::rows::{LoanRow, ScopeRow};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::local::{Mode, Profile, TagRows};
-use interlock_engine::replica::subject_evidence;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::timeline::EvaluationContext;
 use interlock_wire::{timestamp, v1};
@@ -89,13 +88,25 @@ impl ExposureReader<'_> {
             applied.unwrap_or(Measure::None),
             self.now,
         );
-        let worst_measure = measures.worst();
-        let is_mild = worst_measure == Measure::None;
-        if (is_mild && !self.filter.include_mild) || Some(worst_measure) < self.filter.min_measure {
+        let is_mild = measures.worst() == Measure::None;
+        if is_mild && !self.filter.include_mild {
             return Ok(None);
         }
 
-        let evidence = self.document_evidence(&profile)?;
+        let mut evidence = context.evidence(&profile)?;
+        let (_, decision) = context.result(&person, &evidence)?;
+        let result = Measure::try_from(decision.result()).unwrap_or(Measure::None);
+        let worst_measure = if is_mild {
+            Measure::None
+        } else {
+            measures.worst().max(result)
+        };
+        if Some(worst_measure) < self.filter.min_measure {
+            return Ok(None);
+        }
+
+        let documents = profile.identifiers.iter().filter(|it| it.is_document());
+        evidence.retain(|tag, _| documents.clone().any(|it| it.all.contains(tag)));
         let elsewhere = self.elsewhere(&evidence, self.now);
         if elsewhere.is_empty() || (is_mild && elsewhere.unpaid_arrears().is_none()) {
             return Ok(None);
@@ -110,13 +121,13 @@ impl ExposureReader<'_> {
         });
         let subjects = revealing.map(|it| profile.identifiers[it.rows.identifier].current);
 
-        let (_, decision) = person.overall(&PersonEvidence::new());
         let is_applied = measures.applied > Measure::None;
         let since = is_applied.then(|| person.since(&context.settings));
         let pending = Some(measures.announced).filter(|it| *it > measures.decided);
         let row = v1::ExposedLoan {
             borrower: name_borrower(&borrower.identifiers, &profile),
             apply: decision.apply,
+            result: measure_number(result),
             applied_because: decision.applied_because,
             apply_since: since.flatten().map(timestamp),
             apply_until: decision.apply_until,
@@ -202,15 +213,6 @@ impl ExposureReader<'_> {
             (Mode::Simulated, Some(scope)) => scope,
             _ => rows.scope(),
         }
-    }
-
-    fn document_evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerError> {
-        let documents = profile.identifiers.iter().filter(|it| it.is_document());
-        let read = |tag: &SubjectTag| {
-            let known = subject_evidence(&self.context.store, &self.charters, *tag)?;
-            Ok((*tag, known))
-        };
-        documents.flat_map(|it| &it.all).map(read).collect()
     }
 
     fn elsewhere(&self, evidence: &PersonEvidence, at: Time) -> Elsewhere {

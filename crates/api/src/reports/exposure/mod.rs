@@ -134,7 +134,7 @@ impl ExposureExport {
         let mut answers: Vec<(SubjectTag, i32)> = Vec::new();
         for loan in found {
             let unlogged = loan.subjects.iter().filter(|tag| logged.insert(**tag));
-            answers.extend(unlogged.map(|tag| (*tag, loan.row.apply)));
+            answers.extend(unlogged.map(|tag| (*tag, loan.row.result)));
         }
         if answers.is_empty() {
             return Ok(());

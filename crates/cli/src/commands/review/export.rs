@@ -17,6 +17,7 @@ use serde::Serialize;
 
 use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
 use crate::exit::say;
+use crate::exit::warn_of;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::term::{term, wire};
@@ -253,6 +254,7 @@ impl ExportArgs {
         let mut export = Export::start(&node, request).await.map_err(Failure::from)?;
         let was_ready = export.source().readiness.ready;
         self.readiness.check_source(export.source())?;
+        warn_of(export.unheard());
 
         let written = match &file {
             Some(file) => export.write(format, BufWriter::new(file.file())).await,

@@ -17,6 +17,7 @@ use serde::Serialize;
 use super::export::{ExposureArgs, PeriodArgs};
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs, ReadinessArgs};
 use crate::exit::say;
+use crate::exit::warn_of;
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
@@ -156,6 +157,7 @@ impl ReportCommand {
                     .await
                     .map_err(Failure::from)?;
                 common.readiness.check_source(&report.source)?;
+                warn_of(report.source.unheard());
                 common.write(&report, ExposureReport::html, file, output)
             }
             Self::Results {

@@ -100,7 +100,7 @@ mod tests {
         let caveat = caveat(v1::LoanResult::Superseded, diagnostics);
         let text = caveat.text.text(Language::Chinese);
         let second = msg!(diagnostic_loan_not_shared).sentence(Language::Chinese);
-        assert!(text.contains("2026-12-24T18:30:00+08"), "{text}");
+        assert!(text.contains("2026-12-24 18:30"), "{text}");
         assert!(text.ends_with(&second), "{text}");
         let repeat = msg!(ui_loan_superseded).text(Language::Chinese);
         assert!(!text.contains(&repeat), "{text}");

@@ -163,7 +163,7 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
     let here = format!("{}?{}", path(id), position.query());
 
     let done = match reason(&staff, &answer.why) {
-        Err(problem) => return Ok(staff.redirect(&here, Tone::Warning, problem)),
+        Err(problem) => return Ok(staff.redirect(&here, Tone::Refused, problem)),
         Ok(why) if answer.choice == YES => {
             let request = v1::ApproveRequest {
                 id,
@@ -211,7 +211,7 @@ pub(super) async fn submit(staff: Staff, address: Address, Form(answer): Form<An
             )
             .await
         }
-        Err(error) => Ok(staff.redirect(&here, Tone::Warning, problem::describe(&error))),
+        Err(error) => Ok(staff.redirect(&here, Tone::Refused, problem::describe(&error))),
     }
 }
 

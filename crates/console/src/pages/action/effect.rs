@@ -91,16 +91,13 @@ impl Request {
         let later = preview
             .after_notice
             .map(SubjectView::from)
-            .filter(|it| it.apply > after.apply);
-        effect.here = Some((
-            before.apply,
-            later.as_ref().map_or(after.apply, |it| it.apply),
-        ));
+            .filter(|it| it.result() > after.result());
+        effect.here = Some((before.result(), later.as_ref().unwrap_or(&after).result()));
         effect.everywhere = Some((before.consortium.announced, after.consortium.announced))
             .filter(|(before, after)| before != after);
 
         if let Some(at) = later.and(after.own.effective_until) {
-            let measure = msg!(ui_measure, measure = after.apply);
+            let measure = msg!(ui_measure, measure = after.result());
             effect
                 .notes
                 .push(msg!(ui_effect_later, measure, time = staff.locale.time(at)));

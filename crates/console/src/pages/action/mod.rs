@@ -1,6 +1,6 @@
 //! One form for every action: its choices, each with its effect, and a reason.
 
-mod answer;
+pub(super) mod answer;
 mod caveat;
 pub(super) mod change;
 mod effect;
@@ -277,7 +277,7 @@ impl Work {
         } else {
             None
         };
-        // A case omits a request's items and its current effect.
+        // A case omits a request's current effect, and its items if it has several.
         let pending = match task {
             Task::Approval(id)
                 if case
@@ -425,7 +425,13 @@ impl Work {
             && let Some(dispute) =
                 item::own_dispute(&self.staff, unhex(id).unwrap_or_default()).await?
         {
-            answer::explain(&dispute, &mut choices);
+            for (choice, effect) in &mut choices {
+                if let (Ok(outcome), Ok(effect)) = (choice.value.parse(), effect) {
+                    let warning;
+                    (choice.label, warning) = answer::wording(&dispute, outcome);
+                    effect.notes.extend(warning);
+                }
+            }
         }
         Ok(choices)
     }

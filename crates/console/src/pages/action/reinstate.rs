@@ -36,7 +36,7 @@ impl Reinstatement {
             return Ok(None);
         }
 
-        // The node lists a blocked loan only once it has been reported again.
+        // After a lapse, the node lists a loan only once it has been reported again.
         let request = v1::ListDisputedLoansRequest {};
         let all = staff.client.call(&request).await?.loans;
         let listed = all.into_iter().find(|it| standing::task(&it.loan) == *task);
@@ -50,7 +50,8 @@ impl Reinstatement {
         Ok(loan.and_then(|loan| {
             Some(Self {
                 standing: loan.standing.filter(LoanStandingView::can_reinstate)?,
-                awaits_approval: listed.is_some_and(|it| it.pending_request != 0),
+                awaits_approval: listed.is_some_and(|it| it.pending_request != 0)
+                    || case.is_some_and(|it| it.has_request("LOAN_REINSTATED", &loan.loan)),
                 loan,
             })
         }))

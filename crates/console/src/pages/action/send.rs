@@ -232,7 +232,7 @@ fn acted(done: WithEffect<ActView>, zone: &TimeZone) -> Notice {
     let decision = done.view.decision;
     let is_delayed = decision.own.announced > decision.own.effective;
     let (tone, first) = with_effect((Tone::Done, msg!(ui_done_acted)), done.effect, zone);
-    let measure = msg!(ui_measure, measure = decision.apply);
+    let measure = msg!(ui_measure, measure = decision.result());
     let next = if is_delayed {
         msg!(ui_done_measure_for_now, measure)
     } else {

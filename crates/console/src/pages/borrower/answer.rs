@@ -1,5 +1,7 @@
 //! The answer that comes first: which measure, since when, until when and why.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use interlock_client::explanation::{activity_reason, check_notes};
 use interlock_client::view::{AppliedBecause, EndedBecause, LastCheckView, Term, member_list};
@@ -36,9 +38,8 @@ pub(crate) struct Answer<'a> {
 
 impl<'a> Answer<'a> {
     pub(crate) fn new(staff: &Staff, subject: &'a Subject, case: &Case) -> Self {
-        // The node sets this only if it is more severe than the decision. The letter leads with it too.
         let own = case.account.borrower.reported_measure.as_ref();
-        let mut measure = own.map_or(case.account.decision.apply, |it| it.measure);
+        let mut measure = case.account.decision.result();
         let is_restricted = measure != Measure::None;
 
         let references = case
@@ -102,7 +103,7 @@ impl<'a> Answer<'a> {
             },
             until: is_restricted.then(|| until(staff, case)),
             reasons: if is_restricted {
-                reasons(case)
+                reasons(&staff.source.member, case)
             } else {
                 Vec::new()
             },
@@ -133,11 +134,17 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
     )
 }
 
-fn reasons(case: &Case) -> Vec<(Message, Option<Message>)> {
+fn reasons(member: &str, case: &Case) -> Vec<(Message, Option<Message>)> {
     let account = &case.account;
-    if account.decision.because == AppliedBecause::Overridden
-        && account.borrower.reported_measure.is_none()
-    {
+    if let Some(own) = &account.borrower.reported_measure {
+        let flags = case.open_flags().into_iter().map(|it| &it.flag);
+        let ours = flags.filter(|it| it.issuer == member && it.applied_measure == own.measure);
+        // Without a flag, the measure comes from a blocked loan or a receipt.
+        let reasons: BTreeSet<_> = ours.map(|it| it.reason).collect();
+        let reasons = words::items(reasons.iter().map(|reason| msg!(report_reason, reason)));
+        return vec![(msg!(ui_own_measure), reasons)];
+    }
+    if account.decision.because == AppliedBecause::Overridden {
         return vec![(
             msg!(report_because, because = account.decision.because),
             None,
@@ -319,11 +326,14 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
     for customer in decision
         .customers
         .iter()
-        .filter(|it| it.apply != decision.apply)
+        .filter(|it| it.result != decision.result)
     {
         let reference = masked(&customer.reference);
         let whole = subject.customer(&customer.reference);
-        let measure = msg!(ui_measure, measure = customer.apply);
+        let measure = msg!(
+            ui_measure,
+            measure = customer.result.unwrap_or(customer.apply)
+        );
         warnings.push((
             msg!(ui_answer_customer_differs, reference, measure),
             Some(whole.remember(staff)),

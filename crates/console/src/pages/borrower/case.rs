@@ -37,6 +37,7 @@ pub(crate) struct Case {
     /// The identifier for a new flag.
     pub preferred_identifier: Option<v1::Identifier>,
     pub notice_required: bool,
+    pub identity_check_helps: bool,
     /// The members that raised the flags, by id.
     pub issuers: BTreeMap<String, v1::Reporter>,
     pub disputable_activities: Vec<v1::DisputableActivity>,
@@ -92,6 +93,7 @@ impl Case {
             flags: views(case.flags),
             preferred_identifier: case.preferred_identifier,
             notice_required: case.notice_required,
+            identity_check_helps: case.identity_check_helps,
             issuers: case.issuers,
             disputable_activities: case.disputable_activities,
             disputable_flags: case.disputable_flags.iter().map(|id| hex(id)).collect(),
@@ -149,6 +151,12 @@ impl Case {
     pub(crate) fn changes_of(&self, flag: &str) -> impl Iterator<Item = &v1::PendingChange> {
         let changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
         changes.filter(move |it| it.flags.iter().any(|id| hex(id) == flag))
+    }
+
+    /// Whether a request of this kind about one of our loans or cases waits for a second person.
+    pub(crate) fn has_request(&self, act: &str, reference: &str) -> bool {
+        let mut changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
+        changes.any(|it| it.act == act && it.items.iter().any(|it| it.reference == reference))
     }
 
     /// Whether somebody has already done a task, and it waits for a second person.

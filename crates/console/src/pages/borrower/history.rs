@@ -231,7 +231,7 @@ fn actions(staff: &Staff, case: &Case) -> impl Iterator<Item = Event> {
         let event = Event::new(
             entry.at,
             "staff",
-            msg!(report_act, act = entry.act),
+            words::act(&entry.act, entry.withdrawn),
             details,
         );
         Event {

@@ -183,7 +183,7 @@ fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, Option<Strin
 /// How a request ended, when, and who rejected it for what reason.
 fn unapproved(staff: &Staff, entry: &AuditEntry) -> Message {
     let details = [
-        Some(msg!(report_act, act = entry.act)),
+        Some(crate::words::act(&entry.act, entry.withdrawn)),
         time(entry.at).map(|at| Message::verbatim(staff.locale.time(at))),
         (!entry.person.is_empty()).then(|| Message::verbatim(&entry.person)),
         (entry.why != NO_REASON).then(|| msg!(ui_quote, text = entry.why)),
@@ -213,7 +213,7 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case, page: &str) -> Vec<(&'st
         (Task::EndRefusal, has(ActKind::Refusal)),
         // A marker on a phone would not stop a thief who uses the document with another one.
         (Task::Protect, subject.shared_type().is_none()),
-        (Task::VerifyIdentity, !case.open_flags().is_empty()),
+        (Task::VerifyIdentity, case.identity_check_helps),
         (Task::EndProtection, has_own_marker),
         // A counter does not tell beforehand whether there is anything to dispute.
         (

@@ -333,7 +333,7 @@ pub(super) fn choose_customer(
 ) -> Response {
     let customers = case.account.decision.customers.iter().map(|it| {
         let whole = subject.customer(&it.reference);
-        let measure = msg!(ui_measure, measure = it.apply);
+        let measure = msg!(ui_measure, measure = it.result.unwrap_or(it.apply));
         (
             msg!(ui_search_customer, customer = whole.label, measure),
             whole.remember(staff),

@@ -9,7 +9,7 @@ use interlock_client::{Borrower, IdType};
 use interlock_i18n::{Message, msg};
 use interlock_record::hex;
 use interlock_tables::{has_foreign_number, mask};
-use interlock_types::identifiers::identifier_in;
+use interlock_types::identifiers::identifier_in_reference;
 
 use crate::problem::Problem;
 use crate::session::{lock, secret};
@@ -164,9 +164,28 @@ pub(crate) fn path(handle: &str) -> String {
 
 /// A customer reference or loan number for the screen. The node refuses only the borrower's own identifiers as references.
 pub(crate) fn masked(reference: &str) -> String {
-    if identifier_in(reference).is_some() || has_foreign_number(reference) {
+    if identifier_in_reference(reference).is_some() || has_foreign_number(reference) {
         mask(reference)
     } else {
         reference.to_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_serial_number_is_shown_unless_it_has_room_for_an_identifier() {
+        for number in ["20261228101500000001", "JJ2026122810150000", "L-7"] {
+            assert_eq!(masked(number), number);
+        }
+        for number in [
+            "11010519491231002X",
+            "2026122811010519491231002X",
+            "2026-13912345678",
+        ] {
+            assert_ne!(masked(number), number);
+        }
     }
 }

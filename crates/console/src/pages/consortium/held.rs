@@ -206,7 +206,7 @@ pub(super) async fn accept(
     }
     let why = match action::reason(&staff, &form.why) {
         Ok(why) => why,
-        Err(error) => return Ok(staff.redirect(uri.path(), Tone::Warning, error)),
+        Err(error) => return Ok(staff.redirect(uri.path(), Tone::Refused, error)),
     };
     let Path((member, feed, sequence)) = place;
     let request = v1::ReleaseRequest {

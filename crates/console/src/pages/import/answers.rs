@@ -33,6 +33,8 @@ pub(super) enum Trouble {
         known: usize,
     },
     Busy,
+    /// The import with this id needs a second person.
+    Pending(u64, Message),
     Other(Message),
 }
 
@@ -199,7 +201,7 @@ impl Trouble {
                 msg!(ui_import_too_many_removals, missing, known)
             }
             Self::Busy => msg!(ui_import_refusal_busy),
-            Self::Other(message) => message.clone(),
+            Self::Pending(_, message) | Self::Other(message) => message.clone(),
         }
     }
 }
@@ -207,9 +209,10 @@ impl Trouble {
 impl From<Error> for Trouble {
     fn from(error: Error) -> Self {
         match error {
-            Error::ApprovalPending { import, .. } => {
-                Self::Other(msg!(ui_import_awaits_approval, id = import.to_string()))
-            }
+            Error::ApprovalPending { import, .. } => Self::Pending(
+                import,
+                msg!(ui_import_awaits_approval, id = import.to_string()),
+            ),
             Error::EffectExceeded {
                 import,
                 applied,
@@ -218,11 +221,8 @@ impl From<Error> for Trouble {
             } => {
                 let first = msg!(ui_import_exceeds_approval, id = import.to_string());
                 let first = EffectSummary::of_changes(&measures).appended_to(first);
-                Self::Other(msg!(
-                    ui_sentences,
-                    first,
-                    next = msg!(ui_import_resume, applied)
-                ))
+                let next = msg!(ui_import_resume, applied);
+                Self::Pending(import, msg!(ui_sentences, first, next))
             }
             Error::MapOutdated(_) => Self::Answer("MAP_OUTDATED"),
             Error::MapRequired { .. } => Self::Answer("MAP_REQUIRED"),

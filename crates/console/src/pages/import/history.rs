@@ -86,7 +86,7 @@ async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
     Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
 }
 
-async fn find(staff: &Staff, id: u64) -> Result<v1::Import, Problem> {
+pub(super) async fn find(staff: &Staff, id: u64) -> Result<v1::Import, Problem> {
     let found = staff
         .client
         .call(&v1::ListImportsRequest {
@@ -144,7 +144,7 @@ async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -
 async fn undo(staff: Staff, Path(id): Path<u64>, Form(Fields { why, .. }): Form<Fields>) -> Page {
     let path = format!("/imports/{id}");
     let (tone, notice) = match reason(&staff, &why) {
-        Err(problem) => (Tone::Warning, problem),
+        Err(problem) => (Tone::Refused, problem),
         Ok(why) => match staff
             .client
             .with_reason(&why)

@@ -6,6 +6,7 @@
 mod answers;
 mod causes;
 mod check;
+mod decision;
 mod entries;
 mod form;
 pub(super) mod history;
@@ -141,8 +142,17 @@ async fn show(staff: Staff, Path(id): Path<String>) -> Page {
         }
         Stage::Unusable(causes) => (0, render.render(&Unusable { causes })),
         Stage::Checking(_) | Stage::Confirming(_) => (0, check::render(&staff, &upload, &state)),
-        Stage::Planned(summary, _) => (1, summary::render(&staff, &upload, &state, summary)),
-        Stage::Applied(summary) => (2, summary::render(&staff, &upload, &state, summary)),
+        Stage::Planned(summary, _) => {
+            let decision = match &summary.pending {
+                Some((import, _)) => decision::Decision::of(&staff, *import).await?,
+                None => None,
+            };
+            (
+                1,
+                summary::render(&staff, &upload, &state, summary, decision),
+            )
+        }
+        Stage::Applied(summary) => (2, summary::render(&staff, &upload, &state, summary, None)),
     };
     Ok(frame(&staff, &upload, step, body))
 }
@@ -180,7 +190,7 @@ async fn submit(staff: Staff, Path(id): Path<String>, Form(fields): Form<Fields>
 async fn apply(staff: Staff, Path(id): Path<String>, Form(seen): Form<Seen>) -> Page {
     match super::action::reason(&staff, &seen.why) {
         Ok(why) => start(&staff, &id, seen.version, Task::Apply(why)).await,
-        Err(problem) => Ok(staff.redirect(&find(&staff, &id)?.path(), Tone::Warning, problem)),
+        Err(problem) => Ok(staff.redirect(&find(&staff, &id)?.path(), Tone::Refused, problem)),
     }
 }
 
@@ -195,7 +205,7 @@ async fn start(staff: &Staff, id: &str, version: u64, task: Task) -> Page {
     Ok(if is_outdated {
         staff.redirect(
             &upload.path(),
-            Tone::Warning,
+            Tone::Refused,
             msg!(ui_import_problem, problem = "OUTDATED"),
         )
     } else {

@@ -13,6 +13,7 @@ use jiff::tz::TimeZone;
 use super::answers::Trouble;
 use super::causes::{self, Fate, Group};
 use super::check::shown;
+use super::decision::Decision;
 use super::field;
 use super::job::{MapStatus, State, Upload};
 use super::plan::Plan;
@@ -37,8 +38,8 @@ pub(super) struct Summary {
     is_empty: bool,
     /// The import's id at the node, once it has started.
     import: Option<u64>,
-    /// Says that it waits for a second person.
-    pending: Option<Message>,
+    /// The import that was sent to a second person, and the sentence that says so.
+    pub pending: Option<(u64, Message)>,
     figures: Vec<(&'static str, u64)>,
     measures: Option<Measures>,
     quota: Option<Quota>,
@@ -74,6 +75,7 @@ struct SummaryPage<'a> {
     file: &'a str,
     has_map: bool,
     summary: &'a Summary,
+    decision: Option<Decision>,
     effect: Message,
     zone: &'a TimeZone,
     notes: Vec<Message>,
@@ -87,7 +89,13 @@ struct SummaryPage<'a> {
     offers_exposure: bool,
 }
 
-pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Summary) -> String {
+pub(super) fn render(
+    staff: &Staff,
+    upload: &Upload,
+    state: &State,
+    summary: &Summary,
+    decision: Option<Decision>,
+) -> String {
     let waiting = summary.remaining.iter().flat_map(
         |&Remaining {
              loans,
@@ -122,6 +130,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         has_map: state.map.is_confirmed(),
         effect: summary.effect(&super::hidden_effect(staff, super::kind_code(upload.kind))),
         summary,
+        decision,
         zone,
         notes: notes.collect(),
         waiting: waiting.collect(),
@@ -130,6 +139,14 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State, summary: &Su
         offers_exposure: upload.kind == Kind::Loans && staff.may(&[Role::Review]),
         has_new_map: state.map_status == MapStatus::Confirmed,
     })
+}
+
+impl SummaryPage<'_> {
+    /// After a rejection, applying the same plan would only ask again.
+    fn can_apply(&self) -> bool {
+        let is_rejected = self.decision.as_ref().is_some_and(|it| !it.is_approved);
+        self.summary.is_plan && !self.summary.is_empty && !is_rejected
+    }
 }
 
 impl Summary {
@@ -144,7 +161,10 @@ impl Summary {
 
     pub(super) fn pending(plan: &Plan, trouble: &Trouble) -> Self {
         Self {
-            pending: Some(trouble.message()),
+            pending: match trouble {
+                Trouble::Pending(import, message) => Some((*import, message.clone())),
+                _ => None,
+            },
             ..Self::planned(plan)
         }
     }
@@ -182,6 +202,10 @@ impl Summary {
         self.remaining.is_none() && self.interruption.is_empty()
     }
 
+    const fn is_all_refused(&self) -> bool {
+        self.counts.refused > 0 && self.counts.applied + self.counts.unchanged == 0
+    }
+
     fn describe(&mut self, plan: &Plan) {
         match plan {
             Plan::Loans(plan) => self.loans(plan),
@@ -210,6 +234,8 @@ impl Summary {
             others,
             changes,
             renewals,
+            still_flagged,
+            blocked,
         } = if self.is_plan {
             plan.planned
         } else {
@@ -226,9 +252,14 @@ impl Summary {
             ]
         };
         self.figures.extend(
-            [("EXEMPT", exempt), ("SOLD", sold)]
-                .into_iter()
-                .filter(|it| it.1 > 0),
+            [
+                ("STILL_FLAGGED", still_flagged),
+                ("BLOCKED", blocked),
+                ("EXEMPT", exempt),
+                ("SOLD", sold),
+            ]
+            .into_iter()
+            .filter(|it| it.1 > 0),
         );
 
         self.is_empty = plan.is_empty() && !plan.input.repeats_others();
@@ -328,6 +359,7 @@ impl Summary {
 
     fn title(&self) -> Message {
         match self {
+            _ if self.is_all_refused() => msg!(ui_import_all_refused),
             Self {
                 is_plan: true,
                 is_empty: true,

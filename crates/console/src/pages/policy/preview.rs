@@ -6,7 +6,7 @@ use axum::extract::multipart::MultipartError;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse as _;
-use interlock_client::v1::Role;
+use interlock_client::v1::{DiagnosticCode, Role};
 use interlock_client::view::{PolicyEffectView, PolicyPreviewView};
 use interlock_i18n::{Message, msg};
 use interlock_rules::charter::Charter;
@@ -55,7 +55,7 @@ struct Outcome {
     evaluated: Message,
     is_degraded: bool,
     caveats: Vec<Message>,
-    groups: [Moves; 2],
+    groups: Vec<Moves>,
     changes: Changes,
     warnings: Warnings,
 }
@@ -214,6 +214,22 @@ impl Outcome {
             &wording::tables(&charters.newest().adopt(proposed), current),
         );
         let unaffected = subjects.saturating_sub(borrowers.iter().map(|it| it.count).sum());
+
+        let mut groups = vec![Moves::new(
+            msg!(ui_policy_borrowers),
+            Population::Borrowers,
+            borrowers,
+            [(Exception::Kept, borrowers_kept)],
+        )];
+        let mut codes = caveats.iter().flat_map(|it| &it.message_diagnostic);
+        if codes.all(|it| it.code != DiagnosticCode::ReviewNoCustomers) {
+            groups.push(Moves::new(
+                msg!(ui_policy_customers),
+                Population::Customers(staff),
+                customers,
+                [(Exception::Kept, customers_kept)],
+            ));
+        }
         Ok(Self {
             evaluated: msg!(
                 ui_policy_evaluated,
@@ -223,20 +239,7 @@ impl Outcome {
             ),
             is_degraded: !readiness.ready,
             caveats: effect::caveats(&caveats, &staff.locale.zone),
-            groups: [
-                Moves::new(
-                    msg!(ui_policy_borrowers),
-                    Population::Borrowers,
-                    borrowers,
-                    [(Exception::Kept, borrowers_kept)],
-                ),
-                Moves::new(
-                    msg!(ui_policy_customers),
-                    Population::Customers(staff),
-                    customers,
-                    [(Exception::Kept, customers_kept)],
-                ),
-            ],
+            groups,
             changes: Changes {
                 changes,
                 headings: [msg!(ui_policy_now), msg!(ui_policy_proposed)],

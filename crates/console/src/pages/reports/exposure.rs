@@ -60,12 +60,12 @@ pub(super) async fn index(staff: Staff) -> Page {
     Ok(ExposurePage::new(&staff, &ExposureForm::default()).respond())
 }
 
-pub(super) async fn run(mut staff: Staff, Form(mut form): Form<ExposureForm>) -> Page {
+pub(super) async fn run(staff: Staff, Form(mut form): Form<ExposureForm>) -> Page {
     staff.require(&[Role::Review])?;
     let fetched = form.fetch(&staff).await;
     match fetched {
         Ok(mut report) => {
-            report.source.account = Some(staff.token.name);
+            report.source.account = Some(staff.name().to_owned());
             *lock(&staff.session.state::<Latest>().0) = Some(Arc::new((form, report)));
             Ok(Redirect::to(LATEST_PATH).into_response())
         }
@@ -73,8 +73,6 @@ pub(super) async fn run(mut staff: Staff, Form(mut form): Form<ExposureForm>) ->
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
-            // Changing the language returns to the form.
-            staff.path = Some(PATH.to_owned());
             let page = ExposurePage {
                 problem: Some(form_problem(problem)),
                 ..ExposurePage::new(&staff, &form)

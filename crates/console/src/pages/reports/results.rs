@@ -48,7 +48,7 @@ pub(super) async fn index(staff: Staff) -> Page {
         bad_days,
         ..ResultsForm::default()
     };
-    Ok(page(staff, form, None, None))
+    Ok(page(&staff, form, None, None))
 }
 
 pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Page {
@@ -60,14 +60,14 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
                 results.summary_html(language),
                 results.details_html(language),
             ));
-            Ok(page(staff, form, None, report))
+            Ok(page(&staff, form, None, report))
         }
         Err(Failure::Page(problem)) => Err(problem),
         Err(Failure::Form(problem)) => {
             // The reason may have been refused for an identifier in it.
             form.why = interlock_tables::mask_identifiers(&form.why);
             let problem = Some(form_problem(problem));
-            let page = page(staff, form, problem, None);
+            let page = page(&staff, form, problem, None);
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }
     }
@@ -75,20 +75,18 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
 
 pub(super) async fn print(staff: Staff, Form(form): Form<ResultsForm>) -> Page {
     let mut results = form.fetch(&staff).await?;
-    results.source.account = Some(staff.token.name);
+    results.source.account = Some(staff.name().to_owned());
     Ok(document(results.html(staff.locale.language)))
 }
 
 fn page(
-    mut staff: Staff,
+    staff: &Staff,
     form: ResultsForm,
     problem: Option<Message>,
     report: Option<(String, String)>,
 ) -> Response {
-    // Changing the language returns to this form, also after it was posted.
-    staff.path = Some(PATH.to_owned());
     let page = ResultsPage {
-        staff: &staff,
+        staff,
         form,
         problem,
         report,

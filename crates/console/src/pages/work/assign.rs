@@ -121,7 +121,7 @@ pub(super) async fn submit(
                 _ => problem::describe(&error),
             };
             let form = format!("{PATH}/owner/{key}?{}", position.query());
-            return Ok(staff.redirect(&form, Tone::Warning, notice));
+            return Ok(staff.redirect(&form, Tone::Refused, notice));
         }
     }
 

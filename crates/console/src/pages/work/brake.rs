@@ -72,19 +72,19 @@ pub(super) async fn answer(
     let back = |tone, notice| Ok(staff.redirect(PATH, tone, notice));
     let why = match action::reason(&staff, &answer.why) {
         Ok(why) => why,
-        Err(error) => return back(Tone::Warning, error),
+        Err(error) => return back(Tone::Refused, error),
     };
     let let_through = match answer.choice.as_str() {
         "YES" => true,
         "NO" => false,
-        _ => return back(Tone::Warning, msg!(ui_action_needs_choice)),
+        _ => return back(Tone::Refused, msg!(ui_action_needs_choice)),
     };
     let _turn = lock.acquire(&staff).await;
     if refusal_waits(&staff).await? {
         return back(Tone::Warning, msg!(ui_waiting_closed));
     }
     if staff.client.call(&v1::GetOverviewRequest {}).await?.braked != answer.count {
-        return back(Tone::Warning, msg!(ui_brake_changed));
+        return back(Tone::Refused, msg!(ui_brake_changed));
     }
     let request = v1::AnswerBrakeRequest {
         let_through,

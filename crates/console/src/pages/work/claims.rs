@@ -26,7 +26,7 @@ impl Claims {
         );
         is_listed.then_some(())?;
         let holder = self.holder(staff, task);
-        lock(&self.0).insert(staff.token.name.clone(), (task.clone(), Instant::now()));
+        lock(&self.0).insert(staff.name().to_owned(), (task.clone(), Instant::now()));
         holder
     }
 
@@ -34,7 +34,7 @@ impl Claims {
     pub(super) fn holder(&self, staff: &Staff, task: &Task) -> Option<String> {
         let mut claims = lock(&self.0);
         claims.retain(|_, (_, since)| since.elapsed() < CLAIM_PERIOD);
-        let mut others = claims.iter().filter(|(name, _)| **name != staff.token.name);
+        let mut others = claims.iter().filter(|(name, _)| *name != staff.name());
         others
             .find(|(_, (claimed, _))| claimed == task)
             .map(|(name, _)| name.clone())

@@ -80,6 +80,8 @@ pub(super) enum ItemState {
     Reinstating,
     /// The person's own request was closed by the audit entry of this name.
     Decided(String),
+    /// The person has withdrawn their own request.
+    Withdrawn,
 }
 
 /// What happens at a deadline.
@@ -236,13 +238,36 @@ impl WorkItem {
         item
     }
 
-    pub(super) fn decided(
+    /// One item for each decided request, but one for all answers to a complaint that were decided together.
+    pub(super) fn all_decided(
         staff: &Staff,
-        decided: v1::DecidedRequest,
+        all: &[v1::DecidedRequest],
         imports: &[v1::Import],
-    ) -> Self {
+    ) -> Vec<Self> {
+        let answer = |it: &v1::DecidedRequest| {
+            let request = it.request.as_ref()?;
+            let decision = [&it.outcome, &it.by, &it.why, &request.why].map(String::clone);
+            (request.change.as_ref()?.act == "RESOLVE")
+                .then(|| (request.borrower.clone(), decision))
+        };
+        let groups = all.chunk_by(|a, b| answer(a).is_some() && answer(a) == answer(b));
+        let item = |group: &[v1::DecidedRequest]| {
+            let mut item = Self::decided(staff, group[0].clone(), imports);
+            if group.len() > 1 {
+                item.what = msg!(ui_complaint_answers, count = group.len());
+            }
+            item
+        };
+        groups.map(item).collect()
+    }
+
+    fn decided(staff: &Staff, decided: v1::DecidedRequest, imports: &[v1::Import]) -> Self {
         let mut item = Self {
-            state: ItemState::Decided(decided.outcome),
+            state: if decided.withdrawn {
+                ItemState::Withdrawn
+            } else {
+                ItemState::Decided(decided.outcome)
+            },
             since: time(decided.at),
             ..Self::of_request(staff, &decided.request.unwrap_or_default())
         };
@@ -394,14 +419,17 @@ impl WorkItem {
             | ItemState::ForColleague
             | ItemState::ForReporter
             | ItemState::Reinstating => Stage::Waiting,
-            ItemState::Moot | ItemState::Decided(_) => Stage::Closed,
+            ItemState::Moot | ItemState::Decided(_) | ItemState::Withdrawn => Stage::Closed,
         }
     }
 
     pub(crate) const fn is_own_request(&self) -> bool {
         matches!(
             self.state,
-            ItemState::Requested | ItemState::ToImport | ItemState::Decided(_)
+            ItemState::Requested
+                | ItemState::ToImport
+                | ItemState::Decided(_)
+                | ItemState::Withdrawn
         )
     }
 

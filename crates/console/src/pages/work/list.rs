@@ -155,11 +155,7 @@ impl ListReader<'_> {
         for item in &mut items {
             item.ownership = owners.of(staff, self.position, &item.assignable);
         }
-        items.extend(
-            own.decided
-                .into_iter()
-                .map(|it| WorkItem::decided(staff, it, &imports)),
-        );
+        items.extend(WorkItem::all_decided(staff, &own.decided, &imports));
         items.extend(
             overview
                 .wrongful

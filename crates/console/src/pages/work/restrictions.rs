@@ -199,16 +199,18 @@ async fn restricted(
         request.limit = u32::try_from(PAGE_SIZE - rows.len()).expect("a page is small");
         let response = staff.client.call(&request).await?;
         rows.extend(response.customers.into_iter().map(|customer| {
-            let what = msg!(
-                report_because,
-                because = AppliedBecause::from(customer.because())
-            );
+            let (what, since) = if customer.result > customer.apply {
+                (msg!(ui_own_measure), None)
+            } else {
+                let because = AppliedBecause::from(customer.because());
+                (msg!(report_because, because), time(customer.since))
+            };
             let borrower = Borrower::customer(&customer.reference).into();
             let purpose = msg!(ui_purpose, purpose = "COMPLIANCE");
             let subject = Subject::listed(staff, borrower, &[customer.reference], &purpose);
             Row {
-                measure: Some(Term::from_wire(customer.apply)),
-                ..Row::new(staff, subject, what, time(customer.since))
+                measure: Some(Term::from_wire(customer.result)),
+                ..Row::new(staff, subject, what, since)
             }
         }));
 

@@ -99,6 +99,7 @@ impl Row {
             ItemState::ForColleague => ("FOR_COLLEAGUE", ""),
             ItemState::ForReporter => ("FOR_REPORTER", ""),
             ItemState::Reinstating => ("REINSTATING", "warning"),
+            ItemState::Withdrawn => return (msg!(ui_request_withdrawn), ""),
             ItemState::Decided(act) => {
                 return (
                     msg!(report_act, act),

@@ -29,9 +29,9 @@ pub(super) async fn decide(
         return Err(Problem::bad_request());
     }
     let why = match action::reason(&staff, &why) {
-        _ if selected.is_empty() => return back(Tone::Warning, msg!(ui_together_needs_items)),
+        _ if selected.is_empty() => return back(Tone::Refused, msg!(ui_together_needs_items)),
         Ok(why) => why,
-        Err(error) => return back(Tone::Warning, error),
+        Err(error) => return back(Tone::Refused, error),
     };
 
     let list = WorkList::read(&staff, &position, 0, &|_| true).await?;
@@ -58,7 +58,7 @@ pub(super) async fn decide(
     let tone = if notes.is_empty() {
         Tone::Done
     } else {
-        Tone::Warning
+        Tone::Refused
     };
     let done = msg!(ui_together_done, choice, count);
     back(

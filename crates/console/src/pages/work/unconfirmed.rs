@@ -56,7 +56,7 @@ pub(super) async fn confirm(staff: Staff, Form(form): Form<Confirmation>) -> Pag
     staff.require(&[Role::Flag])?;
     let why = match action::reason(&staff, &form.why) {
         Ok(why) => why,
-        Err(error) => return Ok(staff.redirect(PATH, Tone::Warning, error)),
+        Err(error) => return Ok(staff.redirect(PATH, Tone::Refused, error)),
     };
 
     let as_of = form.as_of.parse().or(Err(Problem::NotFound))?;

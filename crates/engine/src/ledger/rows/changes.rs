@@ -164,6 +164,9 @@ pub struct ReportRow {
     /// Whether the loan had an entry at the counter. An approval reads it again.
     #[prost(bool, tag = "12")]
     pub has_entry: bool,
+    /// The grant date of that entry in µs, if another call has recorded it and it runs.
+    #[prost(sint64, optional, tag = "13")]
+    pub recorded_grant: Option<i64>,
 }
 
 /// A customer to register.

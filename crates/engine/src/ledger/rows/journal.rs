@@ -207,6 +207,9 @@ pub struct CountersRow {
     /// When an operator last acknowledged a loss, in µs. A stored row may lack it even then.
     #[prost(sint64, optional, tag = "44")]
     pub loss_acknowledged_at: Option<i64>,
+    /// When the last equivocation became known, in µs. A stored row may lack it even then.
+    #[prost(sint64, optional, tag = "45")]
+    pub last_equivocation_at: Option<i64>,
 }
 
 /// How many subjects have which announced measure.

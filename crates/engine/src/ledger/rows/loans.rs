@@ -152,7 +152,7 @@ pub struct LoanRow {
     /// erases them.
     #[prost(message, repeated, tag = "48")]
     pub lost_disputes: Vec<LostDispute>,
-    /// Whether a dispute suppressed its latest report, or kept it from counting as running.
+    /// Whether a dispute suppressed its latest report, kept it from counting as running, or was conceded since.
     #[prost(bool, tag = "49")]
     pub is_listed: bool,
     /// When the last of `lost_disputes` was upheld. A stored row may have only this and the next field.
@@ -228,6 +228,9 @@ pub struct LoanRow {
     /// Its last absence from that list. [`Self::absence`] says whether that still holds.
     #[prost(message, optional, tag = "56")]
     pub absence: Option<Absence>,
+    /// Whether its latest report may only have been resent after a loss, and so is older than `reported_at`.
+    #[prost(bool, tag = "57")]
+    pub is_resent: bool,
 }
 
 /// Lets the next similar report on a loan skip the planning.
@@ -347,7 +350,7 @@ impl LoanRow {
     }
 
     /// Whether its latest state, or its absence from its list, has ended the loan.
-    pub(crate) fn has_ended(&self) -> bool {
+    pub fn has_ended(&self) -> bool {
         self.latest.status().has_ended() || self.has_ended_as_absent()
     }
 

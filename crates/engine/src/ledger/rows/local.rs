@@ -325,4 +325,7 @@ pub struct SettingsRow {
     /// Their digest, 32 bytes.
     #[prost(bytes = "vec", tag = "1")]
     pub digest: Vec<u8>,
+    /// The tags of the placeholders, which the digest does not cover.
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    pub placeholders: Vec<Vec<u8>>,
 }

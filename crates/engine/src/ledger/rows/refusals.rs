@@ -32,14 +32,17 @@ struct Refusal {
     since: i64,
     #[prost(sint64, tag = "3")]
     expires_at: i64,
+    /// The date of the last refused report, µs; 0 if unknown.
+    #[prost(sint64, tag = "4")]
+    as_of: i64,
 }
 
 /// The refusals of one call or one import.
 #[derive(Debug, Clone)]
 pub struct RefusedReports {
-    /// The [hashes](RefusalKey::hash) of the loans' numbers.
-    pub loans: Vec<u64>,
-    /// Those of loans whose rows an import does not send, because the node has them already.
+    /// The [hash](RefusalKey::hash) of each loan's number, with the date of its report.
+    pub loans: Vec<(u64, Time)>,
+    /// The hashes of loans whose rows an import does not send, because the node has them already.
     pub unchanged: Vec<u64>,
     /// For an import, the number of all its refused rows. It replaces that of the previous import.
     pub rows: Option<u64>,
@@ -100,8 +103,9 @@ impl RefusalsRow {
         now: Time,
         draft: &mut Draft<'_>,
     ) -> Result<(), LedgerError> {
-        let renewed = |count, earlier: Option<&Refusal>| Refusal {
+        let renewed = |count, as_of: Time, earlier: Option<&Refusal>| Refusal {
             count,
+            as_of: as_of.micros(),
             since: earlier.map_or(now.micros(), |it| it.since),
             expires_at: refused.expires_at.micros(),
         };
@@ -112,17 +116,17 @@ impl RefusalsRow {
         }
 
         let mut added = BTreeSet::new();
-        for hash in &refused.loans {
+        for (hash, as_of) in &refused.loans {
             let earlier = refusals.loans.get(hash);
             if earlier.is_some() || refusals.loans.len() < MAX_REFUSED_LOANS {
-                refusals.loans.insert(*hash, renewed(1, earlier));
+                refusals.loans.insert(*hash, renewed(1, *as_of, earlier));
                 added.insert(hash);
             }
         }
         if let Some(rows) = refused.rows {
             let others = rows.saturating_sub(added.len() as u64);
             let earlier = refusals.other_rows.as_ref();
-            refusals.other_rows = (others > 0).then(|| renewed(others, earlier));
+            refusals.other_rows = (others > 0).then(|| renewed(others, now, earlier));
         }
 
         refusals.store(draft);
@@ -132,6 +136,11 @@ impl RefusalsRow {
     /// Forgets the loan with this hash, and returns whether it was there.
     pub(crate) fn remove(&mut self, hash: u64) -> bool {
         self.loans.remove(&hash).is_some()
+    }
+
+    /// Whether a report of the loan with this hash was refused, and is dated after `as_of`.
+    pub(crate) fn has_later(&self, hash: u64, as_of: i64) -> bool {
+        self.loans.get(&hash).is_some_and(|it| it.as_of > as_of)
     }
 
     fn all(&self) -> impl Iterator<Item = &Refusal> {

@@ -1,6 +1,7 @@
 //! The local part of a decision: what this member applies, what waits for a person, the deadlines
 //! of disputes, and this member's settings.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use interlock_record::{Digest, Measure, MemberId, Statement, StatementId, SubjectTag, Time};
@@ -17,6 +18,7 @@ use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key
 use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode, Proposal};
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
+use crate::replica::decide::placeholders::PlaceholderSweep;
 use crate::replica::decide::queue::{stranger_proposal, update_queue};
 use crate::replica::decide::{Decisions, next_change, scope_row};
 use crate::replica::evidence::index::SubjectEvidence;
@@ -75,24 +77,37 @@ impl Decisions {
         ledger: &dyn Ledger,
         settings: LocalSettings,
     ) -> Result<(), LedgerError> {
-        let known = row::<SettingsRow>(ledger, MetaKey::LocalSettings.bytes())?;
-        let known = known.and_then(|row| Digest::from_slice(&row.digest));
-        let known = known.unwrap_or_else(|| LocalSettings::default().digest());
-        self.settings_changed = known != settings.digest();
+        let known = row::<SettingsRow>(ledger, MetaKey::LocalSettings.bytes())?.unwrap_or_default();
+        let digest = Digest::from_slice(&known.digest);
+        let digest = digest.unwrap_or_else(|| LocalSettings::default().digest());
+        self.settings_changed = digest != settings.digest();
         self.revisiting |= self.settings_changed;
+
+        let listed = known.placeholders.iter();
+        let listed: BTreeSet<_> = listed.filter_map(|it| SubjectTag::from_slice(it)).collect();
+        self.changed_placeholders = &listed ^ &settings.placeholders;
+        self.placeholder_sweep = PlaceholderSweep::of(&settings);
         self.settings = settings;
         Ok(())
     }
 
-    /// Starts the re-evaluation of all subjects after the settings have changed, and stores the new
-    /// settings' digest.
+    /// Starts the re-evaluation of the subjects that a change of the settings concerns, and stores the
+    /// new settings.
     pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+        if !self.settings_changed && self.changed_placeholders.is_empty() {
+            return Ok(());
+        }
+
+        let placeholders = self.settings.placeholders.iter();
+        let stored = SettingsRow {
+            digest: self.settings.digest().0.to_vec(),
+            placeholders: placeholders.map(|it| it.0.to_vec()).collect(),
+        };
+        work.draft
+            .put(MetaKey::LocalSettings.bytes().to_vec(), &stored);
+
+        work.touched.append(&mut self.changed_placeholders);
         if std::mem::take(&mut self.settings_changed) {
-            let digest = self.settings.digest().0.to_vec();
-            work.draft.put(
-                MetaKey::LocalSettings.bytes().to_vec(),
-                &SettingsRow { digest },
-            );
             revisit_all(RevisitCause::Settings, work)?;
         }
         Ok(())

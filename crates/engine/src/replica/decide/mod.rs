@@ -22,6 +22,7 @@ use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
 use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
 use crate::replica::decide::mistakes::Mistakes;
+use crate::replica::decide::placeholders::PlaceholderSweep;
 use crate::replica::evidence::index::{Eligibility, Voids};
 use crate::replica::replication::revisit::has_revisits;
 use crate::replica::step::heads::Heads;
@@ -36,6 +37,7 @@ mod expiry;
 mod history;
 mod local;
 mod mistakes;
+mod placeholders;
 mod queue;
 mod timers;
 
@@ -50,6 +52,9 @@ pub(crate) struct Decisions {
     own_policies: OwnPolicies,
     /// Whether the settings have changed and the ledger does not record that yet.
     settings_changed: bool,
+    /// The same for the tags that have become placeholders, or have ceased to be.
+    changed_placeholders: BTreeSet<SubjectTag>,
+    pub placeholder_sweep: PlaceholderSweep,
     /// Whether subjects wait to be re-evaluated.
     pub revisiting: bool,
     checkpoints: Checkpoints,
@@ -127,6 +132,8 @@ impl Decisions {
             settings: LocalSettings::default(),
             own_policies: OwnPolicies::default(),
             settings_changed: false,
+            changed_placeholders: BTreeSet::new(),
+            placeholder_sweep: PlaceholderSweep::default(),
             revisiting: has_revisits(ledger)?,
             checkpoints: Checkpoints::default(),
             counts: MeasureCounts::read(ledger)?,
@@ -142,6 +149,8 @@ impl Decisions {
         Self {
             settings: self.settings.clone(),
             own_policies: self.own_policies.clone(),
+            changed_placeholders: BTreeSet::new(),
+            placeholder_sweep: PlaceholderSweep::default(),
             checkpoints: Checkpoints::default(),
             brake: self.brake.clone(),
             customers: self.customers.clone(),
@@ -225,7 +234,10 @@ impl Decisions {
                 .unwrap_or(&blank);
             let earlier_own = decided.and_then(|it| it.own.as_ref()).unwrap_or(earlier);
             let consortium = known.decide(0, &settings[0], earlier);
-            let own = settings.get(1).map(|own| known.decide(1, own, earlier_own));
+            let mut own = settings.get(1).map(|own| known.decide(1, own, earlier_own));
+            if self.settings.placeholders.contains(&subject) {
+                own = Some(ScopeRow::default());
+            }
             let own = own.filter(|own| *own != consortium);
 
             let local = self.evaluate_local(

@@ -63,7 +63,9 @@ pub(crate) fn change_customers(
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
 
             for (index, customer) in customers.into_iter().enumerate() {
-                let row = customer.row();
+                let key = customer_key(&customer.reference);
+                let stored = work.draft.row::<CustomerRow>(&key)?;
+                let row = customer.row_after(stored.as_ref(), kind, &decisions.settings);
                 let new = Registration {
                     reference: &customer.reference,
                     row: &row,
@@ -89,7 +91,15 @@ pub(crate) fn change_customers(
                         .push((index, RegistrationWarning::RequestDropped(id)));
                 }
 
-                add((index, customer, row), &mut changed, decisions, feeds, work)?;
+                let rows = (stored, row);
+                add(
+                    (index, customer.reference),
+                    rows,
+                    &mut changed,
+                    decisions,
+                    feeds,
+                    work,
+                )?;
                 for tag in moves.rows.keys() {
                     decisions.redecide(*tag, &feeds.charters, &feeds.heads, work)?;
                 }
@@ -236,20 +246,13 @@ fn store_moves(
 }
 
 fn add(
-    (index, customer, row): (usize, CustomerDraft, CustomerRow),
+    (index, reference): (usize, String),
+    (known, row): (Option<CustomerRow>, CustomerRow),
     changed: &mut CustomersChanged,
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let CustomerDraft {
-        reference,
-        group,
-        epoch,
-        ..
-    } = customer;
-    let key = customer_key(&reference);
-    let known = work.draft.row::<CustomerRow>(&key)?;
     let row = CustomerRow {
         applied: known.as_ref().and_then(|known| known.applied),
         last_change: known.as_ref().and_then(|known| known.last_change),
@@ -263,7 +266,8 @@ fn add(
 
     if let Some(known) = &known {
         // Adding the types to a row without them changes nothing that the caller has sent.
-        let is_same = (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, epoch);
+        let is_same =
+            (&known.group, &known.tags, known.epoch) == (&row.group, &row.tags, row.epoch);
         if is_same && !changes_peppers(known, &row, &feeds.charters) {
             changed.unchanged.push(index);
         } else {
@@ -277,7 +281,8 @@ fn add(
     }
 
     decisions.customers.add(&row);
-    work.draft.put(key, &row);
+    work.draft.put(customer_key(&reference), &row);
+    let group = row.group.clone();
     let member = MembershipRow { reference, group };
     for subject in tags_of(known.iter().chain([&row])) {
         let now = row.has(subject).then_some(&member);

@@ -5,5 +5,6 @@ pub(super) mod customers;
 pub(super) mod loans;
 pub(super) mod mailbox;
 pub(super) mod outbox;
+pub(super) mod placeholders;
 pub(super) mod trim;
 pub(super) mod writes;

@@ -2,16 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Reason, Statement, StatementId, SubjectTag};
+use interlock_record::{Position, Reason, Recall, Statement, StatementId, SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
 
 use crate::ledger::LedgerError;
 use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
-use crate::replica::evidence::index::subject_of;
+use crate::replica::evidence::index::{SearchLimits, recalled_subjects, subject_of};
+use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::Publisher;
 use crate::replica::publish::pack::Caller;
 use crate::replica::step::interface::{Repeated, SaltedDraft, StatementOutcome};
 use crate::replica::step::work::Work;
+
+/// How far the flags of a recall are counted. The writer waits meanwhile.
+const RECALL_COUNT: SearchLimits = SearchLimits {
+    statements: 65_536,
+    subjects: 4_096,
+};
 
 /// A person's request to publish, for the audit log: it is written there once the statements are
 /// signed.
@@ -33,7 +40,7 @@ impl Publisher {
         number: u64,
         statements: &[SaltedDraft],
         person: &Actor,
-        work: &Work<'_>,
+        reader: EvidenceReader<'_>,
     ) -> Result<(), LedgerError> {
         // A person answers for each borrower. Other callers get one entry for the call.
         let most = if person.person.is_some() {
@@ -45,7 +52,7 @@ impl Publisher {
         let mut subjects = BTreeSet::new();
         for (index, SaltedDraft { statement, .. }) in (0..).zip(statements).take(most) {
             let subject = match target(statement) {
-                Some(target) => subject_of(&work.draft, target)?,
+                Some(target) => subject_of(reader.ledger, target)?,
                 None => statement.subject(),
             };
 
@@ -54,7 +61,10 @@ impl Publisher {
                 subject.is_some() && matches!(statements[0].statement, Statement::Recall(_));
             if subjects.insert(subject) || is_restored {
                 let act = audit_name(statement);
-                let detail = detail(statement);
+                let detail = match statement {
+                    Statement::Recall(_) => recall_detail(statements, reader)?,
+                    other => detail(other),
+                };
                 let person = person.clone();
                 self.attestations.push(Attestation {
                     number,
@@ -163,16 +173,60 @@ fn detail(statement: &Statement) -> String {
         Statement::Withdraw(withdraw) => {
             format!("of {}, cause {}", withdraw.statement, withdraw.cause)
         }
-        Statement::Recall(recall) => {
-            let from = recall.from.map_or_default(|at| format!(" from {at}"));
-            let to = recall.to.map_or_default(|at| format!(" to {at}"));
-            let reason = recall.reason.map_or_default(|reason| format!(" {reason}"));
-            format!("of flags{from}{to}{reason}, cause {}", recall.cause)
-        }
         Statement::Dispute(dispute) => format!("of {}", dispute.flag),
         Statement::Resolve(resolve) => format!("of {}, {}", resolve.flag, resolve.outcome),
         Statement::Erase(erase) => format!("of {}, ground {}", erase.statement, erase.ground),
         Statement::Release(release) => format!("of {} #{}", release.feed, release.sequence),
         other => other.kind().to_owned(),
     }
+}
+
+/// What the recalls among these statements select, and how many live flags that is. A recall without a
+/// reason is written as one recall for each reason.
+pub(crate) fn recall_detail(
+    statements: &[SaltedDraft],
+    reader: EvidenceReader<'_>,
+) -> Result<String, LedgerError> {
+    let recalls = statements.iter().filter_map(|it| match &it.statement {
+        Statement::Recall(recall) => Some(recall),
+        _ => None,
+    });
+    let recalls: Vec<_> = recalls.collect();
+    let Some(&first) = recalls.first() else {
+        return Ok(String::new());
+    };
+    let whole = Recall {
+        reason: first.reason.filter(|_| recalls.len() == 1),
+        ..first.clone()
+    };
+
+    let end = Position::last(reader.member, Time::MAX);
+    let mut limits = RECALL_COUNT;
+    let found = recalled_subjects(
+        (&whole, end),
+        &[],
+        &mut limits,
+        reader.charters,
+        reader.ledger,
+    )?;
+    let mut count = 0;
+    for tag in found.subjects {
+        let history = reader.tag(tag)?;
+        let live = history.flags().filter(|it| it.is_own() && it.is_live());
+        count += live
+            .filter(|flag| recalls.iter().any(|it| flag.is_recalled_by(it)))
+            .count();
+    }
+
+    let more = if found.next.is_some() { " or more" } else { "" };
+    let from = whole.from.map_or_default(|at| format!(" from {at}"));
+    let to = whole.to.map_or_default(|at| format!(" to {at}"));
+    let reason = whole.reason.map_or_default(|it| format!(" {it}"));
+    let version = whole
+        .rule_version
+        .map_or_default(|it| format!(", rule version {it}"));
+    Ok(format!(
+        "of flags{from}{to}{reason}{version}, cause {}, live flags {count}{more}",
+        whole.cause
+    ))
 }

@@ -13,6 +13,7 @@ use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
+use crate::replica::publish::blocked::is_blocked;
 use crate::replica::publish::fan_out::is_at_most;
 use crate::replica::publish::omissions::refused_flags;
 use crate::replica::publish::preview::restores;
@@ -113,8 +114,22 @@ fn outdated_restore(
     }))
 }
 
-/// A flag that would end a live one without taking its place, or that reports again what is settled.
+/// Why a first-hand flag is not written, if it is not.
 pub(super) fn flag_in_vain(
+    flag: &Flag,
+    draft: &SaltedDraft,
+    recalls: &[&Recall],
+    reader: EvidenceReader<'_>,
+) -> Result<InVain, LedgerError> {
+    let outdated = outdated_flag(flag, draft, recalls, reader)?;
+    if outdated.is_none() && is_blocked(draft, reader)? {
+        return Ok(Some((AnswerTarget::Nothing, NoEffect::Blocked, None)));
+    }
+    Ok(outdated)
+}
+
+/// A flag that would end a live one without taking its place, or that reports again what is settled.
+fn outdated_flag(
     flag: &Flag,
     draft: &SaltedDraft,
     recalls: &[&Recall],

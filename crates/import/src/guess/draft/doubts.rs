@@ -60,6 +60,10 @@ impl Draft {
             };
 
             let check = check_of(&hints[index], profile).filter(|it| names.contains(&it.0.name()));
+            let title = folded(&column.place.title);
+            let qualifier = profile.qualifier(&title).filter(|it| {
+                names.contains(&it.name()) && !mapping.has(*it) && !names_party(&title)
+            });
             shown.doubt = if keys.contains(&index) {
                 Some(ColumnDoubt::Key)
             } else if let Some(name) = column.read_as() {
@@ -67,14 +71,14 @@ impl Draft {
                 owner
                     .or(has_free_text(column, shown).then_some(ColumnDoubt::UnclearCheck))
                     .or(contradicts(column, profile).then_some(ColumnDoubt::Contradicts))
+            } else if let Some(field) = qualifier.filter(|_| !check.is_some_and(|it| it.1)) {
+                shown.read_as = Some(field.name());
+                Some(ColumnDoubt::Qualifies)
             } else if let Some((field, is_clear)) = check {
                 shown.proposal = is_clear.then_some(field);
                 shown.read_as = (!is_clear).then(|| field.name());
                 (!is_clear).then_some(ColumnDoubt::UnclearCheck)
-            } else if [names_party, names_staff]
-                .iter()
-                .any(|it| it(&folded(&column.place.title)))
-            {
+            } else if names_party(&title) || names_staff(&title) {
                 None
             } else if !has_document
                 && profile.has_serials()

@@ -32,7 +32,7 @@ const OTHER_DEBT: &str = "arrears";
 pub(super) const OVERDUE_SINCE: &str = "overdue_since";
 const RECOVERED: &str = "recovered";
 pub(super) const LIST_DAY: &str = "list_day";
-const FIELDS: [&str; 20] = [
+const FIELDS: [&str; 21] = [
     LOAN,
     BVN,
     ID_NUMBER,
@@ -53,6 +53,7 @@ const FIELDS: [&str; 20] = [
     OTHER_DEBT,
     RECOVERED,
     LIST_DAY,
+    "currency",
 ];
 
 /// The guesses and answers so far. Columns are named by their positions in [`Draft::columns`].
@@ -254,9 +255,12 @@ impl Draft {
                     || column.concern == Some(Concern::Identifier(IdType::IdNumber)))
         });
 
+        let may_qualify = |it: &usize| self.columns[*it].doubt == Some(ColumnDoubt::Qualifies);
+
         match field.name {
             _ if field.columns.len() > 1 && !field.takes_several => true,
             name if is_mapped(name) => false,
+            _ if field.columns.iter().any(may_qualify) => true,
             LOAN => {
                 lacks(LOAN)
                     || self

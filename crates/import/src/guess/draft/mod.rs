@@ -172,6 +172,8 @@ pub(crate) enum ColumnDoubt {
     Contradicts,
     /// It is recognised as a check, but its values may be names or notes.
     UnclearCheck,
+    /// Its values may say what a number in another column is.
+    Qualifies,
 }
 
 impl Draft {
@@ -310,7 +312,8 @@ impl Draft {
     /// Whether any column is read as the field with this name.
     pub fn reads(&self, name: &str) -> bool {
         let is_suggestion = |it: &DraftColumn| {
-            matches!(it.doubt, Some(ColumnDoubt::New | ColumnDoubt::UnclearCheck))
+            use ColumnDoubt::{New, Qualifies, UnclearCheck};
+            matches!(it.doubt, Some(New | UnclearCheck | Qualifies))
         };
         self.columns
             .iter()

@@ -7,6 +7,7 @@ use interlock_tables::{
 };
 
 use crate::guess::vocabulary::hints::Hints;
+use crate::guess::vocabulary::qualifiers::{qualifier, titled_qualifier};
 use crate::guess::vocabulary::values::{of_unread, yes_or_no};
 use crate::map::code::{CellReading, Grade};
 use crate::map::field::Field;
@@ -23,6 +24,8 @@ const MAX_SHAPED: usize = 1_000;
 const MAX_REMEMBERED: usize = 1_000;
 /// The most characters of a mark in an unknown language.
 pub(super) const MAX_MARK_CHARS: usize = 3;
+/// The most currencies or kinds of document in one list.
+const MAX_KINDS: usize = 16;
 /// Larger numbers are those of accounts and cards.
 const MAX_AMOUNT: u64 = 1_000_000_000_000;
 
@@ -69,6 +72,8 @@ pub(super) struct Profile {
     marks: usize,
     serials: usize,
     dates: usize,
+    currencies: usize,
+    documents: usize,
     /// Whether a whole number is above zero, and one below.
     signs: [bool; 2],
 }
@@ -170,6 +175,11 @@ impl Profile {
 
         self.filled += 1;
         self.dates += usize::from(is_date);
+        if column.is_unread() && self.distinct.len() <= MAX_KINDS {
+            let qualifier = qualifier(text);
+            self.currencies += usize::from(qualifier == Some(Field::Currency));
+            self.documents += usize::from(qualifier == Some(Field::DocumentType));
+        }
         self.distinct.insert(hash(text));
         self.longest = self.longest.max(text.chars().count());
         self.largest = column
@@ -228,6 +238,19 @@ impl Profile {
             || self.longest <= MAX_MARK_CHARS
             || (self.has_codes() && self.dates == 0 && !self.has_sums());
         self.distinct.len() <= MAX_STATUSES && has_shape && !has_full_names
+    }
+
+    /// The field that it may have if it is not read: most of its few values name a currency or a kind of
+    /// document, or its folded title says that they are codes for one.
+    pub(super) fn qualifier(&self, title: &str) -> Option<Field> {
+        let counts = [
+            (Field::Currency, self.currencies),
+            (Field::DocumentType, self.documents),
+        ];
+        let by_values = counts.iter().find(|it| it.1 * 2 >= self.filled.max(1));
+        let by_title = || titled_qualifier(title).filter(|_| self.filled > 0 && !self.has_sums());
+        let found = by_values.map(|it| it.0).or_else(by_title);
+        found.filter(|_| self.distinct.len() <= MAX_KINDS)
     }
 
     /// Whether its values could be the names of people.

@@ -96,11 +96,16 @@ pub(super) fn find(
         };
         let usual = match (setting, mapping.dates.proven()) {
             (Setting::DateFormat, Some(order)) => &setting.choices()[order..=order],
-            (Setting::DateFormat, None) if !samples.is_empty() => &setting.choices()[..2],
+            (Setting::DateFormat, None) if mapping.dates.separated().next().is_some() => {
+                &setting.choices()[..2]
+            }
             _ => setting.choices(),
         };
         let masked = |sample: &String| match setting {
-            Setting::CaptionDate | Setting::DaysApplyTo | Setting::DaysSince => mask_cell(sample),
+            Setting::CaptionDate
+            | Setting::DaysApplyTo
+            | Setting::DaysSince
+            | Setting::ZeroDays => mask_cell(sample),
             _ => mask_figure(sample),
         };
 
@@ -165,6 +170,13 @@ fn finding(setting: Setting, mapping: &Mapping, profiles: &Profiles) -> Option<F
             return matters.then(|| (days.is_none().then_some("all"), days.into_iter().collect()));
         }
         Setting::DaysSince => return days_since(mapping, profiles),
+        Setting::ZeroDays => {
+            let samples = Vec::from_iter(mapping.due_instalment.clone());
+            let matters = !samples.is_empty() || mapping.map.setting(setting).is_some();
+            // Only a new map has to answer this.
+            let guess = mapping.guesses().is_none().then_some("refuse");
+            return (matters && mapping.kind == Kind::Loans).then_some((guess, samples));
+        }
         Setting::RunningLoans | Setting::CompleteList => {
             // Only a new map has to answer this.
             let guess = if mapping.guesses().is_none() {

@@ -103,6 +103,7 @@ pub(super) fn doubt(doubt: &ColumnDoubt) -> Message {
         ColumnDoubt::Key => "KEY",
         ColumnDoubt::Contradicts => "CONTRADICTS",
         ColumnDoubt::UnclearCheck => "UNCLEAR_CHECK",
+        ColumnDoubt::Qualifies => "QUALIFIES",
     };
     msg!(ui_import_doubt, doubt)
 }

@@ -4,6 +4,7 @@
 
 pub(super) mod columns;
 pub(super) mod hints;
+pub(super) mod qualifiers;
 mod role;
 pub(super) mod titles;
 pub(super) mod values;

@@ -1,7 +1,7 @@
 //! Reads a column's cell in each row, and looks up what it means.
 
 use interlock_record::{Measure, find_identifier};
-use interlock_tables::{Row, UtcOffset, is_no_date, is_placeholder, moment, term};
+use interlock_tables::{Formatted, Row, UtcOffset, is_no_date, is_placeholder, moment, term};
 
 use super::{Column, CurrentCell, FileCode};
 use crate::map::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
@@ -21,12 +21,16 @@ impl Column {
     pub(in crate::read) fn load(&mut self, row: &Row<'_>, index: usize, raw: &str) {
         let Some(label) = &self.label else { return };
         let field = label.field;
+        let is_number = self.is_sum() || field.is_days();
         let text = if field == Field::Remark {
             row.prose_at(index)
-        } else if (self.is_sum() || field.is_days())
-            && let Some(plain) = label.notation.without_exponent(raw)
-        {
+        } else if is_number && let Some(Formatted::Code(digits)) = row.formatted_at(index) {
+            Ok(digits.clone())
+        } else if is_number && let Some(plain) = label.notation.without_exponent(raw) {
             Ok(plain)
+        } else if field.is_date() {
+            let text = row.text_at(index);
+            text.map(|it| row.in_usual_calendar(it.unwrap_or_default()))
         } else if field.is_key() {
             row.key_at(index).map(Option::unwrap_or_default)
         } else {

@@ -86,6 +86,7 @@ impl fmt::Display for Report {
         for Example { search, about } in &self.examples {
             writeln!(f, "  {search:<19} {about}")?;
         }
-        write!(f, "\n{}", msg!(demo_console_end).text(self.language))
+        writeln!(f, "\n{}", msg!(demo_console_warning).text(self.language))?;
+        write!(f, "{}", msg!(demo_console_end).text(self.language))
     }
 }

@@ -70,6 +70,7 @@ fn leader() -> LeaderScrape {
             counters: CountersRow {
                 arrivals: 5,
                 statements: 9,
+                last_equivocation_at: Some(1_000_000),
                 ..CountersRow::default()
             },
             subjects: vec![0, 4],

@@ -392,6 +392,7 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
     let mut lone = crowd();
     let mut draft = Draft::new(&lone.ledger);
     let under_way = SettingsRow {
+        placeholders: Vec::new(),
         digest: vec![0; 32],
     };
     draft.put(MetaKey::LocalSettings.bytes().to_vec(), &under_way);

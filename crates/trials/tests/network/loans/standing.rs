@@ -123,7 +123,7 @@ fn only_a_person_with_a_new_notice_ends_the_block_of_a_lapse() {
 }
 
 #[test]
-fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
+fn the_arrears_of_a_running_loan_are_suppressed_from_the_answer_on() {
     let is_suppressed = |lender: &Lender| {
         let row = lender.loan("L-1").expect("a loan").row;
         let standing = lender.reader().loan_standing(("L-1", &row), None);
@@ -131,12 +131,9 @@ fn only_unflagged_arrears_of_a_running_loan_count_as_suppressed() {
     };
     let mut lender = Lender::new(3);
     let flag = lender.report(overdue(95, 5)).ids[0];
-    lender.dispute(flag, Some(Outcome::Upheld));
-    lender.submit(LoanBatch {
-        is_backfill: true,
-        ..batch(vec![overdue(92, 2)])
-    });
     assert!(!is_suppressed(&lender));
+    lender.dispute(flag, Some(Outcome::Upheld));
+    assert!(is_suppressed(&lender));
 
     lender.report(overdue(96, 6));
     assert!(is_suppressed(&lender));

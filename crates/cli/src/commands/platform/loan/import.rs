@@ -35,7 +35,8 @@ const PAUSES: (Span, Span) = (Span::from_millis(200), Span::from_secs(60));
 /// missing from the list are shown. If it is a complete list, a loan that it still lacks after seven days ends.
 ///
 /// Exits with code 1 if loans still wait for the quota, if a flag or cure does not count, or if a complete
-/// list is unfinished or needs a confirmation. To continue, run the same command again.
+/// list is unfinished or needs a confirmation. To continue, run the same command again. Loans that a
+/// dispute blocks are counted, and are no failure.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -72,7 +73,7 @@ pub(crate) struct Import {
     /// Load a past list: it counts for attributes, changes no measure, and uses half of the quota.
     #[arg(long, conflicts_with = "record_activity")]
     backfill: bool,
-    /// Use --as-of even if a caption of the list gives another date.
+    /// Use --as-of even if a caption or a column of the list gives another date.
     #[arg(long)]
     trust_as_of: bool,
     /// A label for the flags, by which they can be recalled.
@@ -308,11 +309,13 @@ impl fmt::Display for Imported<'_> {
             others,
             changes,
             renewals,
+            still_flagged,
+            blocked,
         } = self.changes;
 
         if self.backfill {
             let arrears = counted(changes, "loan");
-            let others = counted(repayments + others, "report");
+            let others = counted(repayments + others + still_flagged, "report");
             write!(f, "{arrears} flagged as history and {others}")?;
         } else {
             write!(
@@ -326,6 +329,12 @@ impl fmt::Display for Imported<'_> {
         }
         write!(f, " without a flag, as of {}", LocalTime(self.as_of))?;
 
+        if still_flagged > 0 && !self.backfill {
+            write!(f, "; {still_flagged} still flagged as before")?;
+        }
+        if blocked > 0 {
+            write!(f, "; {} blocked by a dispute", counted(blocked, "loan"))?;
+        }
         if exempt > 0 {
             write!(f, "; {exempt} below the minimum amount")?;
         }

@@ -48,7 +48,7 @@ impl Local {
 impl Render for LocalPage {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.subjects.is_empty() {
-            write!(f, "nobody has put anything")?;
+            write!(f, "no manual action is in force")?;
         }
         for (place, LocalView { subject, acts }) in self.subjects.iter().enumerate() {
             let gap = if place == 0 { "" } else { "\n" };

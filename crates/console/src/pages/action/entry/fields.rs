@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use interlock_client::{Measure, Time};
 use interlock_i18n::{Message, msg};
-use interlock_tables::{has_foreign_number, mask_identifiers};
+use interlock_tables::{has_foreign_number, mask_identifiers, plain_number};
 use interlock_types::identifiers::identifier_in;
 use serde::Deserialize;
 
@@ -29,7 +29,7 @@ pub(super) enum Input {
 }
 
 /// The entered text, by field.
-#[derive(Default, Deserialize)]
+#[derive(Clone, Default, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Values(BTreeMap<String, String>);
 
@@ -101,6 +101,23 @@ impl Values {
         self.has(name)
             .then(|| self.get(name).parse().map_err(|_| invalid(name)))
             .transpose()
+    }
+
+    /// An amount as the API takes it, or the empty text. A comma is accepted only where it cannot be a decimal mark.
+    pub(super) fn amount(&self, name: &str) -> Result<String, Message> {
+        let typed = self.get(name);
+        let (whole, decimals) = typed.split_once('.').unwrap_or((typed, ""));
+        let is_ambiguous = decimals.is_empty() && whole.matches(',').count() == 1;
+        let whole = plain_number(whole.to_owned());
+        if is_ambiguous
+            || !whole
+                .chars()
+                .chain(decimals.chars())
+                .all(|it| it.is_ascii_digit())
+        {
+            return Err(msg!(ui_entry_invalid_amount, field = label(name)));
+        }
+        Ok(typed.replace(',', ""))
     }
 
     /// When the form was opened.

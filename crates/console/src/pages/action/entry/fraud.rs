@@ -52,6 +52,13 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
 }
 
 async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, Refusal> {
+    if person
+        .case
+        .has_request("FLAG_RAISED", values.get("case_ref"))
+    {
+        return Err(Refusal::awaits_approval());
+    }
+
     // A raw identifier is better than its tag, because it has one under every pepper.
     let typed = person
         .subject

@@ -65,8 +65,16 @@ pub(super) async fn show(
         && let Some(loan) = loan
     {
         let state = loan.history.iter().find(|it| it.as_of == loan.as_of);
+        let flags = person
+            .case
+            .flags
+            .iter()
+            .filter(|it| it.flag.case_ref == loan.loan);
+        let notices = flags.filter(|it| !it.notice_ref.is_empty());
+        let notice = notices.max_by_key(|it| it.flag.time);
         for (name, value) in [
             ("correction", Some("on".to_owned())),
+            ("notice_ref", notice.map(|it| it.notice_ref.clone())),
             (
                 "as_of",
                 loan.as_of
@@ -143,16 +151,22 @@ fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
 
 async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, Refusal> {
     let loan: String = values.parse("loan")?;
+    if values.has("new_facts") && person.case.has_request("LOAN_REINSTATED", &loan) {
+        return Err(Refusal::awaits_approval());
+    }
+
     let stored = staff.client.loans(vec![loan.clone()]).await?.pop();
     let status = v1::LoanStatus::from_str_name(&format!("LOAN_STATUS_{}", values.get("status")));
+    let status = status.ok_or_else(|| invalid("status"))?;
     let as_of = as_of(staff, values, stored.as_ref())?;
+    let values = &without_prefilled(values, status, stored.as_ref(), as_of);
     let granted_at = shared_since(staff, values, stored.as_ref(), as_of)?;
 
     let report = v1::LoanReport {
         borrower: Some(borrower(staff, person, stored.as_ref()).await?),
         loan,
         as_of: Some(timestamp(as_of)),
-        status: status.ok_or_else(|| invalid("status"))?.into(),
+        status: status.into(),
         days_overdue: values.optional("days_overdue")?.unwrap_or(0),
         applied_measure: values.optional::<Measure>("applied_measure")?.map(wire),
         record_activity: granted_at.is_some(),
@@ -162,8 +176,8 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         new_facts: values.has("new_facts"),
         notice_ref: values.get("notice_ref").to_owned(),
         buyer: staff.member_id(values.get("buyer")).to_owned(),
-        balance: values.get("balance").to_owned(),
-        overdue_amount: values.get("overdue_amount").to_owned(),
+        balance: values.amount("balance")?,
+        overdue_amount: values.amount("overdue_amount")?,
         ..Default::default()
     };
     let request = v1::ReportLoansRequest {
@@ -215,6 +229,48 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
         effect,
         size: 1,
     })
+}
+
+/// The entries of a correction, without the prefilled figures that its new status rules out.
+fn without_prefilled(
+    values: &Values,
+    status: v1::LoanStatus,
+    stored: Option<&LoanView>,
+    as_of: Time,
+) -> Values {
+    use v1::LoanStatus::{Current, ReportedInError, Settled, Sold};
+    let mut values = values.clone();
+    let mut states = stored.iter().flat_map(|it| &it.history);
+    let corrected = states.find(|it| it.as_of == Some(as_of) && values.has("correction"));
+    let Some(state) = corrected.filter(|it| it.status != LoanStatus::from(status)) else {
+        return values;
+    };
+
+    let has_ended = matches!(status, Settled | ReportedInError);
+    let has_no_arrears = has_ended || status == Current;
+    for (name, prefilled, is_ruled_out) in [
+        (
+            "days_overdue",
+            Some(state.days_overdue.to_string()),
+            has_no_arrears,
+        ),
+        (
+            "overdue_amount",
+            state.overdue_amount.clone(),
+            has_no_arrears,
+        ),
+        ("balance", state.balance.clone(), has_ended),
+        (
+            "buyer",
+            Some(values.get("buyer").to_owned()),
+            state.buyer.is_some() && status != Sold,
+        ),
+    ] {
+        if is_ruled_out && prefilled.as_deref() == Some(values.get(name)) {
+            values.set(name, "");
+        }
+    }
+    values
 }
 
 /// The form's wording of a refusal whose own advice is for backends.

@@ -203,6 +203,13 @@ fn fingerprint(value: &impl Hash) -> String {
     format!("{:x}", hasher.finish())
 }
 
+impl Refusal {
+    fn awaits_approval() -> Self {
+        let (first, next) = (msg!(ui_waiting_closed), msg!(ui_waiting_closed_advice));
+        Self::Form(msg!(ui_sentences, first, next))
+    }
+}
+
 impl From<Message> for Refusal {
     fn from(message: Message) -> Self {
         Self::Form(message)

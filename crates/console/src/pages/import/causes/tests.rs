@@ -254,7 +254,7 @@ fn a_waiting_row_shows_every_warning_in_the_members_time_zone_and_no_option() {
             text.starts_with(&msg!(cause_waiting).sentence(language)),
             "{text}"
         );
-        assert!(text.contains("2026-12-24T18:30:00+08"), "{text}");
+        assert!(text.contains("2026-12-24 18:30"), "{text}");
         assert!(
             text.ends_with(&msg!(diagnostic_loan_not_shared).sentence(language)),
             "{text}"

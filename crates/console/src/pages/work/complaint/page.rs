@@ -1,5 +1,7 @@
 //! The page of a complaint: its disputes, and the answers that wait for a second person.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
 use axum::Extension;
 use axum::extract::{Path, Query};
@@ -15,7 +17,7 @@ use super::super::item::{WorkItem, quote};
 use super::super::{Claims, Owners, Ownership, PATH, Position};
 use super::{claimed, field, outcomes, record};
 use crate::layout::{CASE_ROLES, Section, Tone};
-use crate::pages::action::Task;
+use crate::pages::action::{Task, answer};
 use crate::pages::borrower::subject::{Subject, masked};
 use crate::problem::Page;
 use crate::staff::Staff;
@@ -39,7 +41,8 @@ struct ComplaintPage {
     /// The keys under which "next" skips the disputes and the answers; empty if nothing is to do.
     skip: String,
     unanswered: Rows,
-    outcomes: Vec<Outcome>,
+    /// Each answer with its label, and its warnings for any of the disputes.
+    outcomes: Vec<(Outcome, Message, BTreeSet<Message>)>,
     waiting: Rows,
 }
 
@@ -132,10 +135,20 @@ pub(super) async fn show(
         claimed_by: tasks.first().and_then(|it| claims.claim(&staff, it)),
         skip: tasks.iter().map(Task::key).collect::<Vec<_>>().join(","),
         unanswered,
-        outcomes: outcomes(&complaint),
+        outcomes: choices(&complaint),
         waiting,
     };
     Ok(staff.page(Section::Work, &msg!(ui_complaint), &page))
+}
+
+fn choices(complaint: &Complaint) -> Vec<(Outcome, Message, BTreeSet<Message>)> {
+    let choice = |outcome| {
+        let disputes = complaint.disputes.iter();
+        let warnings = disputes.filter_map(|it| answer::wording(it, outcome).1);
+        let (label, _) = answer::wording(complaint.first(), outcome);
+        (outcome, label, warnings.collect())
+    };
+    outcomes(complaint).into_iter().map(choice).collect()
 }
 
 fn facts(staff: &Staff, complaint: &Complaint) -> Vec<(Message, Message)> {

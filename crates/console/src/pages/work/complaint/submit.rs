@@ -46,7 +46,7 @@ pub(super) async fn answer(
     staff.require(&[Role::Dispute])?;
     let mut form = match Submission::read(&staff, fields) {
         Ok(form) => form,
-        Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Warning, problem)),
+        Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Refused, problem)),
     };
 
     let turn = lock.acquire(&staff).await;
@@ -91,7 +91,7 @@ pub(super) async fn decide(staff: Staff, address: Address, Form(fields): Fields)
     staff.require(&[Role::Review])?;
     let mut form = match Submission::read(&staff, fields) {
         Ok(form) => form,
-        Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Warning, problem)),
+        Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Refused, problem)),
     };
     let Some(complaint) = staff.client.complaint(&address.0).await? else {
         return Ok(staff.redirect(&address.1.path(), Tone::Warning, msg!(ui_action_closed)));
@@ -215,7 +215,7 @@ impl<'a> Submission<'a> {
             .expect("a row was selected");
 
         if count > 0 {
-            return self.staff.redirect(&here(address), Tone::Warning, notice);
+            return self.staff.redirect(&here(address), Tone::Refused, notice);
         }
         let tone = if self.has_warning || closed > 0 {
             Tone::Warning

@@ -398,6 +398,9 @@ pub(crate) fn audit_answer(
         facts: AuditFacts {
             approval: Some(id),
             effect: None,
+            withdrawn: act == "APPROVAL_REJECTED"
+                && person.person.is_some()
+                && person.person == requested.person,
             ..requested.facts()
         },
     };

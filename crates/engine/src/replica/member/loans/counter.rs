@@ -170,8 +170,10 @@ impl MergedLoan {
         let was_running = self.stored.counted.is_some() && self.stored.counted().is_running();
         if !loan.is_running() {
             // Another call may have recorded a loan that no report has shared.
-            let ends_entry = report.entry == CounterEntry::Running
-                && report.state.status().has_ended()
+            let ends_entry = matches!(
+                report.entry,
+                CounterEntry::Running | CounterEntry::Recorded(_)
+            ) && report.state.status().has_ended()
                 && self.row.ended_at() > self.stored.ended_at();
             let cause = loan.end.unwrap_or(WithdrawCause::Error);
             return (was_running || ends_entry).then(|| withdrawal(StatementId([0; 32]), cause));

@@ -1,15 +1,20 @@
 //! Indexes of the loans that staff must look at, so that they can be shown without a scan of the whole book.
 
+use interlock_record::{Outcome, Resolve, Statement};
+
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger, LedgerError};
+use crate::ledger::{Column, LOANS, Ledger, LedgerError, loan_key};
+use crate::replica::member::loans::lost::conceded;
 use crate::replica::member::loans::waiting::BUCKET_BYTES;
+use crate::replica::publish::own_case_number;
+use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;
 
 /// An index in the column `meta`. Like the queues of waiting flags, it has an entry for each bucket of loans,
 /// not for each loan.
 #[derive(Debug, Clone, Copy)]
 pub enum LoanIndex {
-    /// The loans whose last report had less effect because of a dispute.
+    /// The loans whose last report had less effect because of a dispute, or that have conceded one since.
     Disputed,
     /// The overdue loans that their list lacks, until they end.
     Absent,
@@ -77,4 +82,33 @@ impl LoanIndex {
         }
         Ok(rows)
     }
+}
+
+/// Lists the loans whose disputes these statements concede, so that staff need not wait for the next report.
+pub(crate) fn list_conceded_loans(
+    drafts: &[SaltedDraft],
+    work: &mut Work<'_>,
+) -> Result<(), LedgerError> {
+    let disputed = drafts.iter().filter_map(|draft| match &draft.statement {
+        Statement::Resolve(Resolve {
+            flag,
+            outcome: Outcome::Upheld,
+        }) => Some(*flag),
+        other => conceded(other),
+    });
+
+    for id in disputed {
+        let Some(number) = own_case_number(&work.draft, id)? else {
+            continue;
+        };
+        let key = loan_key(&number);
+        if let Some(PackedLoanRow(mut row)) = work.draft.row(&key)?
+            && !row.is_listed
+        {
+            row.is_listed = true;
+            work.draft.put(key.clone(), &row);
+            LoanIndex::Disputed.update(&key, false, &row, work)?;
+        }
+    }
+    Ok(())
 }

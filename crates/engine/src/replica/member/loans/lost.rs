@@ -1,7 +1,7 @@
 //! Lists the disputes that a loan has lost, from the evidence, the counter and the loan's row.
 //! `standing` decides what they mean.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
     ActivityKind, DisputeGround, Outcome, Reason, Statement, StatementId, SubjectTag, Time,
@@ -32,8 +32,8 @@ pub(super) struct LoanDisputes {
 type NamedDispute<'a> = (KnownFlag<'a>, FlagDispute<'a>);
 
 impl History<'_> {
-    /// Reads a loan's disputes. `entry` is the one that its entry at the counter has lost.
-    pub(super) fn loan_disputes(
+    /// Reads the disputes of one loan number. `entry` is the one that its entry at the counter has lost.
+    pub(super) fn disputes_of_number(
         &self,
         (number, row): (&str, &LoanRow),
         borrower: &[IdentifierTags],
@@ -107,6 +107,42 @@ impl History<'_> {
         })
     }
 
+    /// When the case with these flags lost the dispute that blocks a new flag for `reason`, µs. A flag that
+    /// followed the dispute ends the block for its reason, and so does one that was never disputed.
+    /// `of_loan` is the block of the loan with the case's number.
+    pub(crate) fn case_lost_at(
+        &self,
+        flags: &[KnownFlag<'_>],
+        reason: Reason,
+        of_loan: Option<LostDispute>,
+    ) -> Option<i64> {
+        let mut losses = BTreeMap::new();
+        if self.has_disputes() {
+            for reason in flags
+                .iter()
+                .map(|it| it.flag.reason)
+                .collect::<BTreeSet<_>>()
+            {
+                let mut flags = flags.to_vec();
+                flags.retain(|it| it.flag.reason == reason);
+                let lost = self.lost_flag_disputes(&flags, &named_disputes(&flags));
+                losses.extend(lost.last().map(|it| (reason, it.closed_at)));
+            }
+        }
+        losses.extend(of_loan.map(|it| (Reason::Overdue, it.closed_at)));
+
+        let is_flagged = |reason: Reason| {
+            flags.iter().any(|it| {
+                it.flag.reason == reason
+                    && Some(&it.placed.position.time.micros()) > losses.get(&reason)
+                    && it.is_valid()
+            })
+        };
+        let in_force = losses.iter().filter(|(reason, _)| !is_flagged(**reason));
+        let lost_at = in_force.map(|(_, at)| *at).max()?;
+        (!is_flagged(reason)).then_some(lost_at)
+    }
+
     /// Whether anything on these tags was ever disputed or conceded.
     pub(super) fn has_disputes(&self) -> bool {
         let mut statements = self.tags.iter().flat_map(|on| &on.known.statements);
@@ -114,6 +150,22 @@ impl History<'_> {
             matches!(placed.statement, Statement::Dispute(_))
                 || conceded(&placed.statement).is_some()
         })
+    }
+
+    /// The case number of each of this member's statements that was ever disputed or conceded.
+    pub(super) fn disputed_numbers(&self) -> Result<BTreeSet<Option<String>>, LedgerError> {
+        let statements = self.tags.iter().flat_map(|on| &on.known.statements);
+        let disputed: BTreeSet<_> = statements
+            .filter_map(|placed| match &placed.statement {
+                Statement::Dispute(it) => Some(it.flag),
+                other => conceded(other),
+            })
+            .collect();
+
+        self.own_statements()
+            .filter(|it| disputed.contains(&it.id))
+            .map(|it| own_case_number(self.reader.ledger, it.id))
+            .collect()
     }
 
     /// The disputes of a loan's flags that were upheld, conceded by a withdrawal, or left unanswered.
@@ -217,20 +269,8 @@ impl EvidenceReader<'_> {
         self,
         tags: &[SubjectTag],
     ) -> Result<Option<BTreeSet<String>>, LedgerError> {
-        let history = self.history(tags.iter().copied())?;
-        let statements = history.tags.iter().flat_map(|on| &on.known.statements);
-        let disputed: BTreeSet<_> = statements
-            .filter_map(|placed| match &placed.statement {
-                Statement::Dispute(it) => Some(it.flag),
-                other => conceded(other),
-            })
-            .collect();
-
-        history
-            .own_statements()
-            .filter(|it| disputed.contains(&it.id))
-            .map(|it| own_case_number(self.ledger, it.id))
-            .collect()
+        let numbers = self.history(tags.iter().copied())?.disputed_numbers()?;
+        Ok(numbers.into_iter().collect())
     }
 }
 
@@ -270,7 +310,7 @@ fn is_arrears(flag: &KnownFlag<'_>) -> bool {
 }
 
 /// The statement that this one withdraws, if it does so to concede a dispute.
-const fn conceded(statement: &Statement) -> Option<StatementId> {
+pub(super) const fn conceded(statement: &Statement) -> Option<StatementId> {
     match statement {
         Statement::Withdraw(Withdraw {
             statement,
@@ -283,6 +323,15 @@ const fn conceded(statement: &Statement) -> Option<StatementId> {
 /// The disputes of a loan's arrears, whether open or closed. The borrower may also have denied the
 /// loan by disputing a flag with another reason.
 fn loan_flag_disputes<'a>(flags: &[KnownFlag<'a>]) -> Vec<NamedDispute<'a>> {
+    let mut disputes = named_disputes(flags);
+    disputes.retain(|(flag, dispute)| {
+        is_arrears(flag) || (flag.flag.id_type.is_document() && flag.is_disowned_by(dispute))
+    });
+    disputes
+}
+
+/// The disputes that name the case of one of these flags, whether open or closed.
+fn named_disputes<'a>(flags: &[KnownFlag<'a>]) -> Vec<NamedDispute<'a>> {
     let mut scopes = Vec::new();
     let mut disputes = Vec::new();
     for flag in flags {
@@ -293,12 +342,11 @@ fn loan_flag_disputes<'a>(flags: &[KnownFlag<'a>]) -> Vec<NamedDispute<'a>> {
         }
         scopes.push(scope);
 
-        for dispute in flag.disputes() {
-            let is_disowned = flag.flag.id_type.is_document() && flag.is_disowned_by(&dispute);
-            if flag.is_named_by(&dispute) && (is_arrears(flag) || is_disowned) {
-                disputes.push((*flag, dispute));
-            }
-        }
+        let named = flag
+            .disputes()
+            .into_iter()
+            .filter(|it| flag.is_named_by(it));
+        disputes.extend(named.map(|it| (*flag, it)));
     }
     disputes
 }

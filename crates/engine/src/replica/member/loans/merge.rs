@@ -445,6 +445,12 @@ impl MergedLoan {
             row.grant = Some(GrantRow { as_of, granted_at });
             row.is_private = false;
         }
+        // A loan that another call has shared follows its reports once it may default.
+        if let Some(granted_at) = report.entry.recorded_grant()
+            && state.status().is_in_arrears()
+        {
+            row.grant.get_or_insert(GrantRow { as_of, granted_at });
+        }
         row.new_facts_at = row.new_facts_at.max(report.new_facts.then_some(as_of));
 
         let mut identifiers = report.borrower.clone();

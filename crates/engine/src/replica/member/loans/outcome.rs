@@ -159,6 +159,9 @@ fn loan_warnings(
     let state = &report.state;
     let standing = &derived.standing;
     let mut warnings = Vec::new();
+    if state.status() == LoanStatus::Sold && standing.block.is_some() {
+        warnings.push(LoanCaveat::SoldAfterDispute);
+    }
     if state.status().has_ended() || !row.is_running() {
         return warnings;
     }

@@ -20,9 +20,12 @@ pub(super) fn clear(
     let before = refusals.count();
     refusals.expire(work.now);
     for (report, outcome) in batch.reports.iter().zip(outcomes) {
-        // A superseded report is not the loan's current state.
-        if !matches!(outcome.result, LoanResult::Refused | LoanResult::Superseded) {
-            outcome.ends_refusal = refusals.remove(settings.refusal_key.hash(&report.loan));
+        // Neither a superseded report nor the repeat of an older one is the loan's current state.
+        let hash = settings.refusal_key.hash(&report.loan);
+        let is_outdated = outcome.result == LoanResult::Superseded
+            || (!outcome.is_change && refusals.has_later(hash, report.state.as_of));
+        if outcome.result != LoanResult::Refused && !is_outdated {
+            outcome.ends_refusal = refusals.remove(hash);
         }
     }
 

@@ -7,6 +7,7 @@ use crate::ledger::rows::LoanRow;
 use crate::local::Actor;
 use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::member::loans::standing::{LoanStanding, standing};
+use crate::replica::publish::is_same_notice;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
 
 impl LoanStanding {
@@ -53,19 +54,25 @@ fn check_confirmation(
     lost_at: i64,
     author: &Actor,
 ) -> Result<(), LoanCaveat> {
-    // Whoever starts an import does not decide about each of its loans.
-    if author.person.is_none() || author.import.is_some() {
+    if !author.decides_each_item() {
         return Err(LoanCaveat::ReinstatementNeedsPerson);
     }
-
-    let notice = &report.state.notice;
-    let mut earlier = row.history.iter().filter(|it| it.state.as_of <= lost_at);
-    let was_used = earlier.any(|it| it.state.notice == *notice)
-        || (row.reinstated_at <= Some(lost_at) && row.reinstatement_notice == *notice);
-    if notice.is_none() || was_used {
-        return Err(LoanCaveat::ReinstatementNeedsNotice);
+    match &report.state.notice {
+        Some(notice) if !row.had_notice(notice, lost_at) => Ok(()),
+        _ => Err(LoanCaveat::ReinstatementNeedsNotice),
     }
-    Ok(())
+}
+
+impl LoanRow {
+    /// Whether a report or a reinstatement had this notice up to `lost_at`.
+    pub(crate) fn had_notice(&self, notice: &str, lost_at: i64) -> bool {
+        let earlier = self.history.iter().filter(|it| it.state.as_of <= lost_at);
+        let mut used: Vec<_> = earlier.flat_map(|it| &it.state.notice).collect();
+        if self.reinstated_at <= Some(lost_at) {
+            used.extend(&self.reinstatement_notice);
+        }
+        used.iter().any(|it| is_same_notice(it, notice))
+    }
 }
 
 impl MergedLoan {

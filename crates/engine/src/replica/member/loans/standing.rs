@@ -6,8 +6,8 @@
 //! | Denied | A dispute on the ground `NOT_MINE`, or without one | Reinstatement |
 //! | Uncounted | A dispute of its activity, or an upheld `NOT_MINE` | Reinstatement |
 //!
-//! Any later flag ends a block too. `lost` lists the disputes, and `reinstatement` applies a report's
-//! `new_facts`.
+//! A later flag ends a block too, but only a person with a new notice can raise one. `lost` lists the
+//! disputes, and `reinstatement` applies a report's `new_facts`.
 
 use interlock_record::Span;
 use interlock_rules::policy::Policy;
@@ -26,7 +26,7 @@ pub struct LoanStanding {
     pub block: Option<LostDispute>,
     /// The dispute that keeps it from counting as running.
     pub uncounted: Option<LostActivity>,
-    /// Whether its latest report has arrears that the block keeps from being flagged.
+    /// Whether its latest report has arrears, which the block keeps from counting.
     pub is_suppressed: bool,
     /// No arrears up to this time may be flagged, even as history.
     pub(super) cleared_until: Option<i64>,
@@ -87,14 +87,14 @@ pub(super) fn standing(row: &LoanRow, disputes: &LoanDisputes, policy: &Policy) 
         .as_ref()
         .map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1));
     let unresolved = last.filter(|it| it.resumed_at.is_none());
-    let has_unflagged_arrears = row.is_running()
+    let has_arrears = row.is_running()
         && row
-            .dated_payment()
-            .is_some_and(|it| it.flagged.is_empty() && it.state.severity(policy).is_some());
+            .payment()
+            .is_some_and(|it| it.severity(policy).is_some());
     LoanStanding {
         block,
         uncounted: disputes.uncounted,
-        is_suppressed: block.is_some() && has_unflagged_arrears,
+        is_suppressed: block.is_some() && has_arrears,
         cleared_until,
         unresolved: unresolved.map_or_default(|it| it.disputes),
     }

@@ -7,6 +7,7 @@ use crate::ledger::LedgerError;
 use crate::local::{ActionError, Actor};
 use crate::replica::member::acts::{self, ApprovalExpiry};
 use crate::replica::member::customers::change_customers;
+use crate::replica::member::loans::list_conceded_loans;
 use crate::replica::member::loans::{confirm_absences, report_loans};
 use crate::replica::publish::{PublishRequest, reader};
 use crate::replica::step::interface::{
@@ -34,7 +35,13 @@ impl WriteExecutor<'_, '_> {
             ..
         } = self;
         let result = match write {
-            Write::Statements { drafts, is_audited } => {
+            Write::Statements {
+                mut drafts,
+                is_audited,
+            } => {
+                for draft in &mut drafts {
+                    draft.terms.is_by_person = author.decides_each_item();
+                }
                 let request = self.publish_request(drafts, is_audited.then_some(author), key)?;
                 self.publish(vec![request])?.remove(0)
             }
@@ -104,10 +111,16 @@ impl WriteExecutor<'_, '_> {
         author: Option<&Actor>,
         key: Option<IdempotencyKey>,
     ) -> Result<PublishRequest, LedgerError> {
+        list_conceded_loans(&drafts, self.work)?;
+
         let number = self.publisher.next_number();
         if let Some(author) = author {
-            self.publisher
-                .note_attestation(number, &drafts, author, self.work)?;
+            self.publisher.note_attestation(
+                number,
+                &drafts,
+                author,
+                reader(self.feeds, self.work),
+            )?;
         }
         Ok(PublishRequest {
             number,

@@ -26,6 +26,14 @@ pub(super) struct TrialComparison<'a> {
     pub customers: &'a BTreeSet<String>,
 }
 
+/// The people whose measures differ.
+#[derive(Default)]
+pub(super) struct Moves {
+    pub rows: Vec<MeasureChangeRow>,
+    /// The identifiers of the first of them.
+    pub first: Vec<IdentifierTags>,
+}
+
 impl TrialComparison<'_> {
     /// One move for each person whose measure differs. Registrations say best which tags are one
     /// person's, then the write's own `borrowers`, and then the links between the flags of a case.
@@ -34,12 +42,12 @@ impl TrialComparison<'_> {
         borrowers: &[Vec<IdentifierTags>],
         counts_accounts: bool,
         warnings: &mut Vec<EffectWarning>,
-    ) -> Result<Vec<MeasureChangeRow>, LedgerError> {
+    ) -> Result<Moves, LedgerError> {
         let subjects: Vec<_> = self.subjects.iter().copied().collect();
         self.before.prefetch(Column::Decisions, &subjects)?;
         self.before.prefetch(Column::Local, &subjects)?;
 
-        let mut moves = Vec::new();
+        let mut moves = Moves::default();
         let mut seen = BTreeSet::new();
         let mut counted = BTreeSet::new();
         let mut interrupted = BTreeSet::new();
@@ -58,7 +66,10 @@ impl TrialComparison<'_> {
             let person = &profiles[usize::from(!profiles[1].tags.is_empty())];
             let documents = || person.documents().map(|it| (it.tag, moved.from, moved.to));
             if documents().all(|it| !counted.contains(&it)) {
-                moves.push(moved);
+                if moves.rows.is_empty() {
+                    moves.first.clone_from(&person.identifiers);
+                }
+                moves.rows.push(moved);
             }
             if !counts_accounts {
                 counted.extend(documents());

@@ -209,13 +209,22 @@ impl EffectNotes {
         }
 
         let moves = comparison.moves(&self.borrowers, self.counts_accounts, &mut self.warnings)?;
-        let mut people = self.plan.unwrap_or_else(|| moves.into_iter().collect());
+        let person = match (moves.rows.len(), &self.borrowers[..]) {
+            (1, _) => moves.first,
+            (0, [only]) => only.clone(),
+            _ => Vec::new(),
+        };
+        let mut people = self
+            .plan
+            .unwrap_or_else(|| moves.rows.into_iter().collect());
         people.is_partial |= is_partial;
         people.no_effect =
             self.effective == Some(futile) && people.measures.is_empty() && !is_partial;
         Ok(EffectSummary {
             people,
             warnings: self.warnings,
+            person,
+            at: Some(after.now),
         })
     }
 }

@@ -5,8 +5,8 @@
 //! changes nothing yet, and one lender's flag alone locks nobody.
 
 use interlock_record::{
-    ActivityKind, CureKind, Flag, Outcome, Position, Reason, Recall, Statement, StatementId,
-    SubjectTag, Time, WithdrawCause,
+    ActivityKind, CureKind, Erase, Flag, Outcome, Position, Reason, Recall, Statement, StatementId,
+    SubjectTag, Time, Withdraw, WithdrawCause,
 };
 use interlock_rules::policy::{PeerReceipts, Policy};
 use interlock_types::effects::ImportKind;
@@ -64,13 +64,10 @@ impl WriteExecutor<'_, '_> {
         Ok(match (write, &trial.result) {
             (Write::Statements { drafts, .. }, result) => {
                 let mut drafts = drafts.clone();
-                // A refused flag is not written, so there is nothing to approve.
+                // A refused or blocked flag is not written, so there is nothing to approve.
                 if let Ok(WriteOutcome::Statements(published)) = result {
-                    let mut refusals = published
-                        .outcomes
-                        .iter()
-                        .map(StatementOutcome::flag_refusal);
-                    drafts.retain(|_| refusals.next().flatten().is_none());
+                    let mut outcomes = published.outcomes.iter();
+                    drafts.retain(|_| !outcomes.next().is_some_and(StatementOutcome::needs_caller));
                 }
                 all(&with_copies(&drafts, guard.reader)?, |it| {
                     guard.allows_statement(it)
@@ -134,6 +131,7 @@ impl Guard<'_> {
         use WithdrawCause::{Error, ExpiredEarly, Other, SystemFault};
         Ok(match statement {
             Statement::Flag(flag) if self.settings.simulates(flag.reason) => true,
+            _ if self.ends_protection(statement)? => false,
             // A flag with a case number and a severe reason is never harmless: reports arrive after their
             // date, and yield to what was said about their case in between.
             Statement::Flag(flag)
@@ -187,6 +185,26 @@ impl Guard<'_> {
         })
     }
 
+    /// Whether a statement ends a victim marker, which is what an impostor would ask a clerk for.
+    fn ends_protection(&self, statement: &Statement) -> Result<bool, LedgerError> {
+        const VICTIM: Reason = Reason::IdentityTheftVictim;
+        Ok(match statement {
+            Statement::Withdraw(Withdraw { statement: id, .. })
+            | Statement::Erase(Erase { statement: id, .. }) => {
+                matches!(self.reader.statement(*id)?, Some(Statement::Flag(it)) if it.reason == VICTIM)
+            }
+            Statement::Recall(recall) => recall.reason == Some(VICTIM),
+            // It replaces the marker that is in force.
+            Statement::Flag(flag) if flag.reason == VICTIM && flag.expires_at.is_some() => {
+                let history = self.reader.tag(flag.subject)?;
+                history
+                    .flags()
+                    .any(|it| it.is_live() && it.is_replaced_by(flag))
+            }
+            _ => false,
+        })
+    }
+
     /// Even without a statement, a report decides whom and whether the next one flags.
     fn allows_report(&self, outcome: &LoanOutcome) -> Result<bool, LedgerError> {
         let is_news = outcome.is_change || matches!(outcome.caveat, Some(LoanCaveat::OverQuota(_)));
@@ -199,13 +217,11 @@ impl Guard<'_> {
         customer: &CustomerDraft,
         kind: RegistrationKind,
     ) -> Result<bool, LedgerError> {
-        let new = customer.row();
+        let key = customer_key(&customer.reference);
+        let stored = self.work.draft.row::<CustomerRow>(&key)?;
+        let new = customer.row_after(stored.as_ref(), kind, self.settings);
         let identifiers = new.identifier_tags(new.epoch);
-        if let Some(old) = self
-            .work
-            .draft
-            .row::<CustomerRow>(&customer_key(&customer.reference))?
-        {
+        if let Some(old) = stored {
             let is_same = (&old.group, &old.tags, &old.identifiers)
                 == (&new.group, &new.tags, &new.identifiers);
             if is_same && kind == RegistrationKind::Update {

@@ -13,7 +13,7 @@ use crate::ledger::{LedgerError, customer_key, loan_key};
 use crate::local::AuditDetail;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::member::outbox::counter_disputes;
-use crate::replica::publish::{audit_name, reader, with_copies};
+use crate::replica::publish::{audit_name, reader, recall_detail, with_copies};
 use crate::replica::step::interface::{Action, CustomersChange, Write};
 
 /// The length of the day on which summer time ends.
@@ -38,7 +38,10 @@ impl Write {
                     .map_or_default(|it| audit_name(&it.statement));
             }
             Self::Counter(write) => &write.act,
-            Self::Loans(_) => "LOAN_REPORTED",
+            Self::Loans(batch) => match &batch.reports[..] {
+                [only] if only.reinstated_at.is_some() && !only.correction => "LOAN_REINSTATED",
+                _ => "LOAN_REPORTED",
+            },
             Self::ConfirmAbsences(_) => "ABSENCES_CONFIRMED",
             Self::Customers(CustomersChange::Add { .. }) => "CUSTOMER_REGISTERED",
             Self::Customers(CustomersChange::Remove(..)) => "CUSTOMER_REMOVED",
@@ -73,11 +76,17 @@ impl WriteExecutor<'_, '_> {
             Write::AdmitImport(id) | Write::UndoImport(id) => {
                 (format!("{} {id}", change.name()), Some(*id))
             }
+            Write::Statements { drafts, .. } if change.name() == "RECALL" => {
+                let detail = recall_detail(drafts, reader(self.feeds, self.work))?;
+                (format!("RECALL {detail}"), None)
+            }
             _ => (change.name(), None),
         };
-        let first = self.subjects(change)?.first().copied();
-        // The audit log is permanent, so it never names a borrower who is erased.
-        let subject = if text == "ERASE" { None } else { first };
+        // The audit log is permanent, so it never names a borrower who is erased. A recall names nobody.
+        let subject = match change.name().as_str() {
+            "ERASE" | "RECALL" => None,
+            _ => self.subjects(change)?.first().copied(),
+        };
         Ok((
             subject,
             AuditDetail {

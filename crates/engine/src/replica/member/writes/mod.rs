@@ -32,6 +32,7 @@ use crate::local::{ActionError, AuditEntry, append_audit};
 use crate::replica::decide::Decisions;
 use crate::replica::evidence::voided::is_request_voided;
 use crate::replica::member::acts::{self, ApprovalExpiry};
+use crate::replica::member::placeholders::remove_placeholders;
 use crate::replica::publish::Publisher;
 use crate::replica::publish::returned::ReturnedRecords;
 use crate::replica::replication::accept::Feeds;
@@ -79,6 +80,7 @@ impl WriteExecutor<'_, '_> {
     pub(crate) fn tick(&mut self) -> Result<(), LedgerError> {
         self.end_due_requests()?;
         self.remove_expired_links()?;
+        remove_placeholders(self.decisions, self.feeds, self.work)?;
         self.continue_undo()?;
         self.continue_late_recalls()?;
         self.sign_waiting_flags()

@@ -117,6 +117,7 @@ impl ChangeRow {
             let entry = entries.get(index).unwrap_or(&CounterEntry::Unknown);
             report.has_entry = entry.exists();
             report.lost_entry = entry.lost();
+            report.recorded_grant = entry.recorded_grant();
         }
     }
 
@@ -131,6 +132,7 @@ impl ChangeRow {
                         is_new: it.is_new,
                         within_quota: it.within_quota,
                         source: it.source(),
+                        ..PublishOptions::default()
                     },
                     notice: it.notice.clone(),
                     borrower: identifiers(&it.borrower),
@@ -269,6 +271,7 @@ fn report_row(report: LoanReport) -> ReportRow {
         keep_private,
         lost_entry: entry.lost(),
         has_entry: entry.exists(),
+        recorded_grant: entry.recorded_grant(),
     }
 }
 
@@ -285,14 +288,16 @@ fn loan_report(row: ReportRow) -> LoanReport {
         lost_entry,
         keep_private,
         has_entry,
+        recorded_grant,
         reinstated_at,
     } = row;
     let borrower = identifiers(&borrower);
-    let entry = match lost_entry {
-        Some(dispute) => CounterEntry::Lost(dispute),
+    let entry = match (lost_entry, recorded_grant) {
+        (Some(dispute), _) => CounterEntry::Lost(dispute),
+        (_, Some(granted_at)) => CounterEntry::Recorded(granted_at),
         // A running entry would only add to the outcome's list of statements, which no approval returns.
-        None if has_entry => CounterEntry::Ended,
-        None => CounterEntry::Unknown,
+        _ if has_entry => CounterEntry::Ended,
+        _ => CounterEntry::Unknown,
     };
     LoanReport {
         loan,

@@ -499,6 +499,7 @@ impl Feeds {
             },
         );
         work.counters.equivocations += 1;
+        work.counters.last_equivocation_at = Some(work.now.micros());
         work.events
             .push(JournalEvent::Equivocation { feed, sequence });
         let proofs = vec![std::sync::Arc::new(proof)];

@@ -3,7 +3,7 @@
 use interlock_record::{IdType, SubjectTag, Time};
 
 use crate::ledger::rows::{CustomerRow, IdentifierRow, PepperId};
-use crate::local::{Actor, RegistrationKind, RegistrationWarning};
+use crate::local::{Actor, IdentifierTags, LocalSettings, RegistrationKind, RegistrationWarning};
 use crate::replica::step::interface::publishing::Repeated;
 
 /// A customer as the platform names him.
@@ -22,6 +22,44 @@ pub struct CustomerDraft {
 }
 
 impl CustomerDraft {
+    /// The row that replaces `stored`. An update keeps the documents of each type that it lacks, because
+    /// a gap in the lender's data must not release anybody.
+    pub(crate) fn row_after(
+        &self,
+        stored: Option<&CustomerRow>,
+        kind: RegistrationKind,
+        settings: &LocalSettings,
+    ) -> CustomerRow {
+        let row = self.row();
+        let Some(stored) = stored.filter(|_| kind == RegistrationKind::Update) else {
+            return row;
+        };
+        if stored.documents().all(|tag| row.has(tag)) {
+            return row;
+        }
+
+        let mut identifiers = stored.real_identifiers(settings);
+        identifiers.retain(|old| {
+            old.id_type.is_some_and(IdType::is_document)
+                && self.identifiers.iter().all(|it| it.id_type != old.id_type)
+                && !old.tags.iter().any(|(_, tag)| row.has(*tag))
+        });
+        if identifiers.is_empty() {
+            return row;
+        }
+
+        identifiers.extend_from_slice(&self.identifiers);
+        identifiers.sort_by_key(|it| IdentifierTags::of_tag(it.tags[0].1, it.id_type).rank());
+        // The kept documents have tags only under the peppers of their registration.
+        let merged = Self {
+            identifiers,
+            epoch: self.epoch.min(stored.epoch),
+            peppers: stored.peppers.clone(),
+            ..self.clone()
+        };
+        merged.row()
+    }
+
     /// The row of a new customer.
     pub fn row(&self) -> CustomerRow {
         let tags = self
@@ -43,6 +81,25 @@ impl CustomerDraft {
                 .collect(),
             ..CustomerRow::default()
         }
+    }
+}
+
+impl CustomerRow {
+    /// The identifiers as they were registered, without placeholders.
+    pub(crate) fn real_identifiers(&self, settings: &LocalSettings) -> Vec<CustomerIdentifier> {
+        let mut identifiers = Vec::new();
+        for (index, known) in self.identifier_tags(self.epoch).into_iter().enumerate() {
+            if settings.is_placeholder(known.all.iter().copied()) {
+                continue;
+            }
+            let epochs = self.identifiers.get(index).map(|it| it.epochs.clone());
+            let epochs = epochs.unwrap_or_else(|| vec![self.epoch]);
+            identifiers.push(CustomerIdentifier {
+                id_type: known.id_type,
+                tags: epochs.into_iter().zip(known.all).collect(),
+            });
+        }
+        identifiers
     }
 }
 

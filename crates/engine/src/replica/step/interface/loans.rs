@@ -146,6 +146,8 @@ pub enum CounterEntry {
     Unknown,
     /// Other members count the loan as running.
     Running,
+    /// The same, and another call has recorded it with this grant date, µs.
+    Recorded(i64),
     /// The entry is closed.
     Ended,
     /// The entry has lost this dispute.
@@ -156,6 +158,14 @@ impl CounterEntry {
     /// Whether the loan is known to have an entry.
     pub(crate) const fn exists(self) -> bool {
         !matches!(self, Self::Unknown)
+    }
+
+    /// The grant date of a running entry that another call has recorded, µs.
+    pub(crate) const fn recorded_grant(self) -> Option<i64> {
+        match self {
+            Self::Recorded(granted_at) => Some(granted_at),
+            _ => None,
+        }
     }
 
     /// The dispute that the entry has lost.
@@ -351,6 +361,8 @@ pub enum LoanCaveat {
     BelowMinimum,
     /// The buyer is a member, so the loan's flags have ended.
     SoldToMember,
+    /// The sold loan has lost a dispute, which another lender's node does not apply.
+    SoldAfterDispute,
     /// The loan was sold without naming a buyer, so its flag continues.
     SoldWithoutBuyer,
     /// The buyer is not an active member, so the loan's flag continues.

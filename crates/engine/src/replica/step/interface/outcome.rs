@@ -64,9 +64,11 @@ pub enum NoEffect {
     Recorded,
     /// The loan's entry at the counter was erased.
     Erased,
+    /// The flag's case has lost a dispute, and no person raises it with a new notice.
+    Blocked,
 }
 
-const ALL: [NoEffect; 9] = [
+const ALL: [NoEffect; 10] = [
     NoEffect::Repeated,
     NoEffect::Expired,
     NoEffect::Repaid,
@@ -76,6 +78,7 @@ const ALL: [NoEffect; 9] = [
     NoEffect::Older,
     NoEffect::Recorded,
     NoEffect::Erased,
+    NoEffect::Blocked,
 ];
 const HELD: u32 = 1;
 const OVER_DAILY_LIMIT: u32 = 2;
@@ -88,6 +91,18 @@ impl StatementOutcome {
     /// Whether the statement was refused, for the quota or another cause.
     pub const fn is_refused(&self) -> bool {
         matches!(self, Self::OverQuota { .. } | Self::Refused { .. })
+    }
+
+    /// Whether the flag needs something that only its caller can add, so that no approval would write it.
+    pub const fn needs_caller(&self) -> bool {
+        matches!(
+            self,
+            Self::Refused { .. }
+                | Self::NoEffect {
+                    why: NoEffect::Blocked,
+                    ..
+                }
+        )
     }
 
     /// Why the flag was refused, if not for the quota.

@@ -113,6 +113,8 @@ pub struct PublishOptions {
     pub within_quota: bool,
     /// Who has drafted it.
     pub source: DraftSource,
+    /// Whether a person has decided on it. The writer sets this from the write's author.
+    pub is_by_person: bool,
 }
 
 /// How much of its quota a feed has used.

@@ -7,7 +7,7 @@ use interlock_types::effects::{EffectRow, ImportFile};
 
 use crate::ledger::Changes;
 use crate::ledger::rows::{CounterWrite, EffectLimit, ListEdition, LoanListRow};
-use crate::local::{ActionError, ActionOutcome, Actor, RegistrationWarning};
+use crate::local::{ActionError, ActionOutcome, Actor, IdentifierTags, RegistrationWarning};
 use crate::replica::step::interface::actions::{ActRequest, Action};
 use crate::replica::step::interface::counting::{EffectCountMode, UnfinishedEffectCount};
 use crate::replica::step::interface::customers::{
@@ -314,6 +314,10 @@ pub struct EffectSummary {
     pub people: EffectRow,
     /// The warnings about its items.
     pub warnings: Vec<EffectWarning>,
+    /// The identifiers of the one person whom it is about. Empty if it is about several, or nobody.
+    pub person: Vec<IdentifierTags>,
+    /// When all of it counts. A record can be dated slightly ahead of the clock.
+    pub at: Option<Time>,
 }
 
 /// Why an item of a write does less, or more, than its author may assume.

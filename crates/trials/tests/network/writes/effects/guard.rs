@@ -23,7 +23,7 @@ fn a_registration_waits_if_it_changes_whom_or_how_far_a_report_by_reference_rest
     for (reference, identifiers, waits) in [
         ("C-1", &[(IdNumber, 7)][..], true),
         ("C-1", &[(IdNumber, 1), (IdNumber, 7)], true),
-        ("C-1", &[(Phone, 8)], true),
+        ("C-1", &[(Phone, 8)], false),
         ("C-2", &[(Phone, 8)], true),
         ("C-2", &[(IdNumber, 7), (Phone, 2)], true),
         ("C-3", &[(IdNumber, 3)], true),

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use interlock_record::Reason;
 
 use super::{Merged, MergedLoan};
-use crate::local::LocalSettings;
+use crate::local::{IdentifierTags, LocalSettings};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
@@ -65,6 +65,12 @@ impl MergedLoan {
                 }
             }
             accepted.push((index, merged));
+        }
+
+        // A document that has been listed as a placeholder since loses its flags to the other identifiers.
+        let is_placeholder = |it: &IdentifierTags| settings.is_placeholder(it.all.iter().copied());
+        if !accepted.is_empty() && !self.is_backfill && !self.borrower.iter().all(is_placeholder) {
+            self.remove_documents(|it, _| is_placeholder(it));
         }
         accepted
     }

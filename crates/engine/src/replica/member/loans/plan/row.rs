@@ -23,6 +23,7 @@ impl Planner<'_> {
         let row = &mut loan.row;
         if !self.batch.signs_waiting && self.batch.absent_from.is_none() {
             row.reported_at = now.micros();
+            row.is_resent = self.recovery.may_be_resent(row.latest.as_of);
         }
         if has_current_tags {
             row.epoch = self.reader.charters.at(now).pepper_epoch;

@@ -97,6 +97,9 @@ impl Planner<'_> {
         let tags = || profile.tags.iter().map(|it| it.tag);
         let is_unchanged = borrower.inputs == steady.inputs
             && tags().all(|tag| !self.planned.concern(tag))
+            && !self
+                .settings
+                .is_placeholder(profile.documents().map(|it| it.tag))
             && (next.kept_measure.is_none() || self.may_be_echo(&report.state, profile));
         // The answer to a dispute at the counter leaves a marker, but no evidence.
         let upheld = || latest_marker(self.reader.ledger, UPHELD, &report.loan, tags());
@@ -150,6 +153,9 @@ impl Planner<'_> {
         let says_more = report.correction
             || report.new_facts
             || report.entry.lost().is_some()
+            || (report.entry.recorded_grant().is_some()
+                && report.state.status().is_in_arrears()
+                && row.grant.is_none())
             || asks_for_privacy;
         let follows_loss = self.recovery.is_pending() || self.recovery.may_be_resent(as_of);
         let is_simulated = self.settings.simulates(Reason::Overdue) || row.simulated;
@@ -213,6 +219,7 @@ impl Planner<'_> {
         let as_of = state.as_of;
 
         row.reported_at = now.micros();
+        row.is_resent = false;
         row.previous = Some(std::mem::replace(&mut row.latest, state.clone()));
         if let Some(granted_at) = state.granted_at {
             row.grant = Some(GrantRow { as_of, granted_at });

@@ -1,0 +1,91 @@
+//! Carries a lost dispute over to a loan's new number.
+//!
+//! A lender renumbers a loan by selling it to itself, and nothing names the new number. So each loan of
+//! the borrower that is first reported around that sale takes over the dispute, unless its grant date
+//! shows that it is another loan. If it is another all the same, a person reinstates it.
+
+use interlock_record::Span;
+use interlock_types::loans::{LoanState, LoanStatus};
+
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{LoanRow, LostActivity};
+use crate::local::IdentifierTags;
+use crate::replica::evidence::known::History;
+use crate::replica::member::loans::lost::LoanDisputes;
+use crate::replica::member::loans::standing::standing;
+
+/// The longest time between the sale and the first report under the new number. It covers a monthly list.
+const RENUMBERED_WITHIN: Span = Span::from_days(45);
+/// Two systems may date one grant this far apart, in µs.
+const ONE_DAY: u64 = Span::from_days(1).micros().unsigned_abs();
+
+impl History<'_> {
+    /// Reads a loan's disputes, including those under a former number. `entry` is the one that its entry at
+    /// the counter has lost.
+    pub(super) fn loan_disputes(
+        &self,
+        (number, row): (&str, &LoanRow),
+        borrower: &[IdentifierTags],
+        entry: Option<LostActivity>,
+    ) -> Result<LoanDisputes, LedgerError> {
+        let mut disputes = self.disputes_of_number((number, row), borrower, entry)?;
+        if !self.has_disputes() {
+            return Ok(disputes);
+        }
+
+        for other in self.disputed_numbers()?.into_iter().flatten() {
+            let former = self.reader.loan_row(&other)?;
+            let Some(former) = former.filter(|it| other != number && self.may_continue(it, row))
+            else {
+                continue;
+            };
+
+            let lost = self.disputes_of_number((&other, &former), borrower, None)?;
+            let inherited = standing(&former, &lost, self.reader.policy());
+            let Some(block) = inherited.block else {
+                continue;
+            };
+            if disputes
+                .lost
+                .iter()
+                .all(|it| it.closed_at != block.closed_at)
+            {
+                disputes.lost.push(block);
+            }
+            // The flags that came before the sale was reported must not pass for a resumption.
+            let reinstated_at = row.reinstated_at.max(row.unblocked_at);
+            disputes.flags.retain(|(_, at)| *at <= block.closed_at);
+            if reinstated_at <= Some(block.closed_at) {
+                // Nothing shows for certain that it is the same loan, so a person can reverse this.
+                let uncounted = inherited.uncounted.map(|it| LostActivity {
+                    is_permanent: false,
+                    ..it
+                });
+                disputes.uncounted = disputes.uncounted.or(uncounted);
+            }
+        }
+        Ok(disputes)
+    }
+
+    /// Whether `row` may be the loan `former` under a new number.
+    fn may_continue(&self, former: &LoanRow, row: &LoanRow) -> bool {
+        let is_renumbering = |it: &&LoanState| {
+            let is_own = |buyer: &String| buyer.eq_ignore_ascii_case(self.reader.member.as_str());
+            it.status() == LoanStatus::Sold && it.buyer.as_ref().is_some_and(is_own)
+        };
+        let mut states = former.history.iter().map(|it| &it.state);
+        let (Some(sale), Some(first)) = (states.find(is_renumbering), row.history.first()) else {
+            return false;
+        };
+
+        let grant_dates = former.granted_at().zip(row.granted_at());
+        let is_other = grant_dates.is_some_and(|(one, other)| one.abs_diff(other) > ONE_DAY);
+        let was_reported_together = former
+            .history
+            .iter()
+            .any(|it| it.state.status() != LoanStatus::Sold && it.state.as_of >= first.state.as_of);
+        (first.state.as_of - sale.as_of).abs() <= RENUMBERED_WITHIN.micros()
+            && !is_other
+            && !was_reported_together
+    }
+}

@@ -3,17 +3,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { checkAllWidths, eventually, navigating, navigationPaths, request, signIn, startConsortium } from "./harness/index.mjs";
+import { checkAllWidths, download, eventually, fill, idNumber, navigating, navigationPaths, press, request, signIn, startConsortium } from "./harness/index.mjs";
 
 const [acme, ...others] = await startConsortium();
 const site = await acme.startConsole();
 const token = await acme.createToken("li");
 
-test("Today names a member that is out of contact", async (t) => {
+test("Today and the loans at risk name a member that is out of contact", async (t) => {
+  await acme.report("L-1", idNumber(1), { status: "LOAN_STATUS_CURRENT", daysOverdue: 0, appliedMeasure: undefined });
+  await others[0].flag(idNumber(1));
+  await acme.waitForMeasure(idNumber(1), "REVIEW");
   const page = await signIn(t, site, token);
   await others[0].stop();
   const note = page.locator("#unheard", { hasText: others[0].name });
   await eventually("the note appears", async () => (await page.reload()) && (await note.count()) === 1);
+
+  await page.goto("/reports/exposure");
+  await fill(page, { why: "Morning review" });
+  await press(page, "Show loans at risk");
+  assert.match(await page.locator("#results").innerText(), /No recent contact with Bolt Finance/);
+  assert.match((await download(page)).name, /-may-be-incomplete\.csv$/);
 });
 
 test("a degraded node shows a banner on every page", async (t) => {

@@ -30,7 +30,8 @@ name_claim = "preferred_username"
 groups_claim = "groups"
 [sso.groups]
 desk = ["lookup", "protect"]
-compliance = ["audit"]`;
+compliance = ["audit"]
+cases = ["lookup", "dispute"]`;
 // The provider answers nothing until the console is registered, so the node starts during an outage.
 const [acme] = await startConsortium({ members: [{ id: "acme", name: "Acme Credit" }], config });
 const options = ["--sso-issuer", provider.url, "--sso-client-id", "interlock", "--sso-secret-file", provider.secretFile];
@@ -92,6 +93,20 @@ test("a clerk signs in and protects a victim, and an auditor sees who did it", a
 
   const exposed = JSON.stringify(await clerk.context().cookies(site.url)) + site.log + acme.node.log;
   for (const it of provider.issued) assert.ok(!exposed.includes(it.id_token) && !exposed.includes(it.refresh_token));
+});
+
+test("people who sign in with company accounts take a dispute, and hand it over", async (t) => {
+  await acme.call("Platform/OpenDispute", { flag: await acme.flag(idNumber(30)) });
+  const [sun, zhou] = [await signInAs(t, "sun.li", { groups: ["cases"] }), await signInAs(t, "zhou.wei", { groups: ["cases"] })];
+  await sun.goto("/work");
+  await follow(sun.getByRole("button", { name: "Take", exact: true }));
+  await follow(sun.getByRole("link", { name: "Change owner" }));
+  await sun.locator("#colleague").selectOption("zhou.wei");
+  await sun.locator("#reason").selectOption({ label: "Absence" });
+  await follow(sun.getByRole("button", { name: "Hand over" }));
+
+  await zhou.goto("/work?whose=assigned");
+  assert.match(await zhou.locator("tbody").innerText(), /Owner: zhou\.wei\s+From sun\.li: Absence/);
 });
 
 test("signing in again asks for the account again, and returns to the case", async (t) => {

@@ -1,7 +1,7 @@
 // A consortium of real nodes, and consoles in front of them.
 
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after } from "node:test";
 
@@ -104,6 +104,28 @@ class Member {
       const [probe, status] = await Promise.all([fetch(`${this.address}/readyz`), this.call("Operator/GetStatus")]);
       return probe.ok && !status.notSigning;
     });
+  }
+
+  /** Replaces a part of the node's configuration. It applies at the next start. */
+  configure(from, to) {
+    const file = join(this.directory, "node.toml");
+    writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
+  }
+
+  /** Restarts a node whose clock stands still, at a later time. */
+  async restartAt(time) {
+    await this.stop();
+    this.configure(/stands_at = .*/, `stands_at = "${time}"`);
+    await this.start();
+    await this.ready();
+  }
+
+  /** Reports a loan of the person with this ID number, by default as long overdue. Returns its outcome. */
+  async report(loan, idNumber, state = {}) {
+    const arrears = { status: "LOAN_STATUS_OVERDUE", daysOverdue: 95, appliedMeasure: "MEASURE_LOCK" };
+    const borrower = { identifiers: [subject(idNumber).identifier] };
+    const loans = [{ loan, borrower, asOf: new Date().toISOString(), ...arrears, ...state }];
+    return (await this.call("Loans/ReportLoans", { loans })).outcomes[0];
   }
 
   /** Stops the node. Its consoles keep running. */

@@ -1,6 +1,7 @@
 // Browser pages for tests.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after } from "node:test";
 
 import { WIDTHS, accessibilityFindings, follow, horizontalOverflow, launch, navigating, newPage } from "./chromium.mjs";
@@ -37,6 +38,38 @@ export async function submitAction(page, choice, why = "Checked the documents") 
   if (choice) await page.locator(`#decision input[value=${choice}]`).check();
   await page.locator("#why").fill(why);
   return follow(page.locator("#decision button").first());
+}
+
+/** Presses a button, and waits until the work that it starts has ended. */
+export async function press(page, name) {
+  await follow(page.getByRole("button", { name, exact: true }));
+  await page.locator("main:not(:has(progress)) ~ footer").waitFor();
+  await page.waitForLoadState();
+}
+
+/** Fills in fields by their names. */
+export async function fill(page, fields) {
+  for (const [name, value] of Object.entries(fields)) {
+    const field = page.locator(`main [name=${name}]`);
+    await ((await page.locator(`select[name=${name}]`).count()) ? field.selectOption(value) : field.fill(value));
+  }
+}
+
+/** Presses the page's download button, and returns the file's name and text. */
+export async function download(page, button = page.getByRole("button", { name: "Download" })) {
+  const [file] = await Promise.all([page.waitForEvent("download"), button.click()]);
+  return { name: file.suggestedFilename(), text: readFileSync(await file.path(), "utf8") };
+}
+
+/** Uploads a list of loans that has Interlock's own titles, and shows its plan. */
+export async function planLoans(page, table, day) {
+  await page.goto("/import");
+  await page.locator("input[value=LOANS]").check();
+  await page.locator("#file").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
+  await press(page, "Upload and check");
+  await page.locator("#as_of").fill(day);
+  await page.locator("#measure").selectOption("LOCK");
+  await press(page, "Show the plan");
 }
 
 /** Opens a folded card as a reader would, and returns its text. */

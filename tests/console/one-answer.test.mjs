@@ -1,6 +1,8 @@
 // Every page, letter and file gives one measure for a borrower whom our own loan system restricts more than the node does.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import {
@@ -93,6 +95,11 @@ test("the page, the letter, the lists, the files and the log then agree", async 
 
   const customers = rows({ text: await acme.cli(["export", "customers", "--by", "li", "--why", "test", "--format", "jsonl"]) });
   assert.deepEqual(customers.map((it) => [it.apply, it.result]), [["REVIEW", "LOCK"], ["LOCK", "LOCK"]]);
+
+  const file = join(acme.directory, "person.html");
+  await acme.cli(["report", "person", "--customer", "C-1", "--purpose", "access", "--consent", "R-1", "--out", file]);
+  const printed = readFileSync(file, "utf8");
+  assert.match(printed, /Enforced here.{0,200}Locked.{0,200}Without it: Ask for proof/s);
 
   await page.goto("/audit/lookups");
   const answers = await page.locator("tbody tr", { hasText: /\bli\b/ }).locator(".pill").allInnerTexts();

@@ -436,8 +436,8 @@ fn borrower_of(row: &ApprovalRow) -> Borrower {
     Borrower {
         identifiers,
         customer,
-        gap: None,
         by_tag,
+        ..Borrower::default()
     }
 }
 

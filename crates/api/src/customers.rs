@@ -232,7 +232,7 @@ fn customer_draft(
         violations.add(format!("{field}.group"), expected);
     }
 
-    let (_, identifiers) = read?;
+    let (borrower, identifiers) = read?;
     let epoch = identifiers
         .iter()
         .filter_map(|it| it.tags.last())
@@ -246,6 +246,7 @@ fn customer_draft(
         identifiers,
         epoch,
         peppers: peppers.to_vec(),
+        placeholders: borrower.dropped,
     })
 }
 

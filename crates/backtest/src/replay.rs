@@ -151,6 +151,7 @@ fn report(row: &Row) -> LoanReport {
         application: None,
         entry: CounterEntry::Unknown,
         reinstated_at: None,
+        placeholders: Vec::new(),
     }
 }
 

@@ -231,7 +231,7 @@ diagnostic_decision_differs = subject { $subject }: kept is { $stored }; the log
 ## Borrowers and customers
 
 diagnostic_customer_unknown = no customer is registered with this reference
-diagnostic_customer_outdated = the customer was registered without a pepper that is in use, so some flags are not covered: register the customer again
+diagnostic_customer_outdated = the customer was registered without a pepper that is in use, so some flags are not covered: register the customer again with all their documents, or as a correction
 diagnostic_customer_untyped = the types of this customer's identifiers are unknown: register the customer again, with raw identifiers
 diagnostic_old_pepper_missing = this node lacks the pepper of epoch { $epoch }, so flags under that pepper are not covered
 diagnostic_borrower_mismatch = the flag is on another identifier, not this borrower's: check the flag id and the borrower

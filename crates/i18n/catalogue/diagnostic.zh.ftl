@@ -220,7 +220,7 @@ diagnostic_decision_differs = 标识码 { $subject }：存储的决定为 { $sto
 ## Borrowers and customers
 
 diagnostic_customer_unknown = 该客户编号未登记
-diagnostic_customer_outdated = 该客户登记时缺少某个在用的密钥（pepper），请重新登记
+diagnostic_customer_outdated = 该客户登记时缺少某个在用的密钥（pepper），请带上其全部证件重新登记，或以更正方式登记
 diagnostic_customer_untyped = 该客户的标识类型未知，请使用原始号码重新登记
 diagnostic_old_pepper_missing = 本节点缺少第 { $epoch } 期密钥（pepper），无法匹配该期的标记
 diagnostic_borrower_mismatch = 该标记对应的身份标识与此借款人不符，请核对标记编号和借款人

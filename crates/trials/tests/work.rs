@@ -241,6 +241,7 @@ fn loan_batch(loans: usize, night: u16, status: LoanStatus) -> LoanBatch {
         application: None,
         entry: CounterEntry::Unknown,
         reinstated_at: None,
+        placeholders: Vec::new(),
     };
     LoanBatch::new(
         (0..loans).map(report).collect(),
@@ -305,6 +306,7 @@ fn an_overdue_loan() {
 #[test]
 fn a_customer_with_two_identifiers() {
     let customer = |number: usize| CustomerDraft {
+        placeholders: Vec::new(),
         reference: format!("C-{number}"),
         group: String::new(),
         identifiers: [(IdType::IdNumber, number), (IdType::Phone, ITEMS + number)]

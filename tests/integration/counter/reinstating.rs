@@ -38,12 +38,12 @@ async fn a_reinstatement_says_whether_the_loan_counts_again() {
     let status = status.expect("it answers");
     assert_eq!(
         (status.disputed_loans, status.first_disputed_loans),
-        (2, vec![])
+        (3, vec![])
     );
 
-    // The remedy for a denied loan concerns its arrears only while a report of them is suppressed.
+    // The answer has taken the flag back, so the remedy concerns the loan's arrears.
     let denied = expect(acme, &li, "loan show L-3", (0, "DENIED"));
-    assert!(denied.contains("It cannot count again"), "{denied}");
+    assert!(denied.contains("If the arrears are true"), "{denied}");
 
     for identifier in [&person(1), "13900000001"] {
         let line = format!("loan reinstate L-1 --notice-ref N-{identifier} --why checked");

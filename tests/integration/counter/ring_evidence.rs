@@ -393,10 +393,7 @@ async fn hashed_placeholders_are_accepted_with_a_warning_and_link_nobody() {
         "9f89c84a559f573636a47ff8daed0d33",
     ];
     for (who, device) in devices.into_iter().enumerate() {
-        let mut request = application(who, "A-1", &[(IdType::Device, device), PHONE[0]]);
-        if who == 2 {
-            request = as_customer(acme, request).await;
-        }
+        let request = application(who, "A-1", &[(IdType::Device, device), PHONE[0]]);
         let response = acme.activities().await.check_application(request).await;
         let (headers, answer, _) = response.expect("it is answered").into_parts();
         let code = headers

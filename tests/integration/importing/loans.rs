@@ -259,7 +259,7 @@ async fn lists_that_are_resent_after_a_restore_match_what_peers_have_returned() 
     import(acme, &earlier, first);
     let done = import(acme, &later, second);
     assert_eq!(
-        counts(&done, ["repayments", "renewals", "others"]),
+        counts(&done, ["repayments", "still_flagged", "others"]),
         [1, 1, 0]
     );
     assert_eq!(done.json["missing"], json!(["B"]));

@@ -103,7 +103,7 @@ async fn a_map_is_confirmed_once_and_later_only_what_is_new() {
 
     let with_map = |ago| list(ago, "--map loans-map.toml");
     let second = typed(acme, &with_map(4), first, "y");
-    assert_shows(&second, 0, &["1 renewal"]);
+    assert_shows(&second, 0, &["0 renewals", "Recorded as import"]);
     assert!(!second.stdout.contains("FIRST VALUES"), "{second:?}");
 
     let changed = first.replace("单据", "凭证").replace("已代偿,40", "了结,0");

@@ -74,9 +74,15 @@ async fn a_placeholder_that_is_listed_later_frees_its_customers_and_its_flag_can
     let customers = "reference,id_number,phone\nC-1,12345678,0799000042\nC-2,12345678,\n";
     import(acme, "customers import", customers).success();
     assert_ne!(announced(acme, "--customer C-1"), "NONE");
+    let other = "reference,id_number,phone\nC-3,23456789,0799000043\n";
+    import(acme, "customers import", other).success();
+    let lock = "--measure REVIEW --until 30d --by li --why checked";
+    acme.ask(&format!("review override --id-number 23456789 {lock}"))
+        .success();
 
     acme.terminate().await;
-    fs::write(acme.path("fillers"), "ID_NUMBER 12345678\n").expect("the directory is writable");
+    let fillers = "ID_NUMBER 12345678\nID_NUMBER 23456789\n";
+    fs::write(acme.path("fillers"), fillers).expect("the directory is writable");
     acme.set("placeholders", "fillers");
     acme.start();
     acme.answers().await;
@@ -89,15 +95,54 @@ async fn a_placeholder_that_is_listed_later_frees_its_customers_and_its_flag_can
         .await;
     }
 
+    // Nor does a stranger's override or our measure against that stranger stay with them.
+    crate::eventually("no customer meets a measure", async || {
+        let file = acme.path("export.csv");
+        let _ = fs::remove_file(&file);
+        acme.ask(&format!(
+            "export customers --by li --why checked --out {}",
+            word(&file)
+        ));
+        let export = fs::read_to_string(file).expect("it is written");
+        let free = export.lines().filter(|it| it.ends_with(",NONE")).count();
+        (free == 3).then_some(()).ok_or(export)
+    })
+    .await;
+
     let error = format!(
         "--id-number 12345678 --as-of {} --status REPORTED_IN_ERROR",
         day(0)
     );
+    let unknown = acme.ask(&format!("loan report B {error}"));
+    assert_eq!(unknown.code, Some(5), "{unknown:?}");
     let withdrawn = acme.ask(&format!("loan report A {error}")).success();
     assert_eq!(
         withdrawn["statements"][0]["kind"], "WITHDRAWAL",
         "{withdrawn}"
     );
+}
+
+#[tokio::test]
+async fn a_stored_masked_pan_is_removed_when_it_is_sent_again() {
+    let consortium = lender_in("IN").await;
+    let acme = &consortium.nodes[0];
+    // An earlier release stored it, which only its tag can imitate.
+    let found = acme.ask(&format!("lookup --id-number XXXPK4821X {CONSENT}"));
+    let tag = found.json["decisions"][0]["subject"]
+        .as_str()
+        .expect("a tag");
+    let by_tag = format!("--tag {tag}");
+    let report = |who: &str, days_ago| {
+        let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK --notice-ref N-1";
+        let as_of = day(days_ago);
+        acme.ask(&format!("loan report A {who} --as-of {as_of} {state}"))
+            .success();
+    };
+    report(&format!("{by_tag} --id-type ID_NUMBER"), 1);
+    assert_ne!(announced(acme, &by_tag), "NONE");
+
+    report("--id-number XXXPK4821X --phone 9812345670", 0);
+    assert_eq!(announced(acme, &by_tag), "NONE");
 }
 
 #[tokio::test]

@@ -74,6 +74,8 @@ async fn a_repeated_fraud_case_spares_only_the_borrower_who_won() {
     assert_eq!(acme.job_raises(WHO, &other_reason), "CASE_BLOCKED");
     assert_eq!(acme.announced(), "NONE");
     assert_eq!(acme.job_raises(OTHER, &repeat), Value::Null);
+    let echo = format!("{repeat} --derived-from {flag}");
+    assert_eq!(acme.job_raises(WHO, &echo), "CASE_BLOCKED");
 
     // The first flag's notice was N-1.
     let node = &acme.0.nodes[0];
@@ -88,8 +90,8 @@ async fn a_repeated_fraud_case_spares_only_the_borrower_who_won() {
     let request = approval(pending(li.call(&fraud_case("N-2")).await));
     let approved = staff(node, "wang", "review").call(&request).await;
     approved.expect("it is approved");
-    assert_ne!(acme.announced(), "NONE");
     acme.on("01-05").await;
+    assert_ne!(acme.announced(), "NONE");
     assert_eq!(acme.job_raises(WHO, &repeat), Value::Null);
 }
 
@@ -107,13 +109,30 @@ async fn a_case_stays_blocked_after_a_lapse_and_without_a_number() {
 }
 
 #[tokio::test]
+async fn a_case_cannot_return_under_a_reason_that_has_expired_but_can_mark_a_victim() {
+    let acme = Lender::start(3).await;
+    let earlier = FRAUD.replace("FRAUD_SUSPECTED", "ABNORMAL_OPERATION") + " --case-ref F-1";
+    let brief = format!("{earlier} --until 2090-01-03T00:00:00Z");
+    assert_eq!(acme.job_raises(WHO, &brief), Value::Null);
+    let flag = acme.flag("FRAUD_SUSPECTED", "CRITICAL", "F-1");
+    acme.concede(&flag, "NOT_MINE").await;
+
+    assert_eq!(acme.job_raises(WHO, &earlier), "CASE_BLOCKED");
+    let marker = "--reason IDENTITY_THEFT_VICTIM --severity LOW --applied-measure REVIEW";
+    let marker = format!("{marker} --case-ref F-1");
+    assert_eq!(acme.job_raises(WHO, &marker), Value::Null);
+}
+
+#[tokio::test]
 async fn a_small_flag_under_its_number_does_not_unblock_a_loan() {
     let acme = Lender::start(3).await;
     let flag = acme.overdue(WHO, "2090-01-01", "");
     acme.concede(&flag, "NOT_MINE").await;
 
     let small = "--reason OVERDUE --severity LOW --applied-measure NONE --case-ref L-1";
-    assert_eq!(acme.job_raises(WHO, small), "CASE_BLOCKED");
+    for who in [WHO, "--passport USA910239248"] {
+        assert_eq!(acme.job_raises(who, small), "CASE_BLOCKED");
+    }
     acme.on("01-05").await;
     assert_eq!(
         acme.reports("L-1", "01-05", ARREARS)["result"],

@@ -392,18 +392,22 @@ impl Loan {
 
     pub(super) fn view(&self) -> View {
         let (reported, _) = self.latest();
+        let has_lost_flag = self.arrears_since.is_some() && self.flags != Flags::Counting;
         let block = self.blocks.last().map(|last| BlockView {
             since: last.since,
             is_denied: self.blocks.iter().any(|it| it.is_denied),
             is_lapse: last.is_lapse,
-            suppresses_arrears: self.was_suppressed,
+            suppresses_arrears: self.was_suppressed || has_lost_flag,
         });
 
         // A permanent end needs attention only if the lender keeps reporting the loan unconfirmed.
         let needs_count = self.uncounted.is_some_and(|it| {
             !it.is_permanent || (reported > it.since && self.confirmed <= Some(it.since))
         });
-        let is_suppressed = block.as_ref().is_some_and(|it| it.suppresses_arrears);
+        // After a lapse, only the next report lists the loan.
+        let is_conceded = |it: &Block| !it.is_lapse && it.since >= reported;
+        let is_suppressed = block.as_ref().is_some_and(|it| it.suppresses_arrears)
+            && (self.was_suppressed || self.blocks.iter().any(is_conceded));
         View {
             is_flagged: self.flags == Flags::Counting,
             is_running: self.is_running(),

@@ -398,9 +398,8 @@ fn borrower(identifiers: Vec<IdentifierTags>) -> Option<Borrower> {
     let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
     (!identifiers.is_empty()).then_some(Borrower {
         identifiers,
-        customer: None,
-        gap: None,
         by_tag,
+        ..Borrower::default()
     })
 }
 

@@ -58,6 +58,8 @@ pub(super) struct Borrower {
     pub gap: Option<Gap>,
     /// Whether the request gave a tag in place of an identifier.
     pub by_tag: bool,
+    /// The tags of the placeholders that the request gave beside `identifiers`.
+    pub dropped: Vec<SubjectTag>,
 }
 
 impl Borrower {

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::sync::{Arc, OnceLock};
 
 use interlock_engine::ledger::rows::CustomerRow;
+use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::CustomerIdentifier;
 use interlock_node::custody::peppers::{FETCH_ADVICE, Peppers, RequiredPeppers};
 use interlock_node::sentences::AddCoded as _;
@@ -30,18 +31,6 @@ pub(crate) enum Usage {
     Write,
     /// Also the type and current tag of each identifier, to record a flag or an activity.
     Record,
-    /// As `Record`, but a placeholder will do, to end what was recorded before it was listed as one.
-    End,
-}
-
-impl Usage {
-    const fn needs_real_identifier(self) -> bool {
-        matches!(self, Self::Write | Self::Record)
-    }
-
-    const fn needs_types(self) -> bool {
-        matches!(self, Self::Record | Self::End)
-    }
 }
 
 /// Resolves the names of one request, under the charter in force when it arrived.
@@ -151,6 +140,12 @@ impl ReadContext {
     }
 }
 
+/// Removes the placeholders, and returns their tags.
+fn drop_placeholders(identifiers: &mut Vec<Identifier>) -> Vec<SubjectTag> {
+    let placeholders = identifiers.extract_if(.., |it| it.placeholder.is_some());
+    placeholders.flat_map(|it| it.tags.all).collect()
+}
+
 /// The fields `subject` and `borrower` of a message.
 type Fields<'a> = (Option<&'a mut v1::Subject>, Option<&'a mut v1::Borrower>);
 
@@ -207,7 +202,7 @@ impl Resolver {
             Some(Ok(Identifier {
                 placeholder: Some(error),
                 ..
-            })) if usage.needs_real_identifier() => (".identifier.value", error.into()),
+            })) if usage != Usage::Read => (".identifier.value", error.into()),
             Some(Ok(identifier)) => return Some(self.of_identifiers(vec![identifier])),
             Some(Err(invalid)) => invalid,
             None => ("", SubjectError::Missing),
@@ -252,6 +247,19 @@ impl Resolver {
         usage: Usage,
         violations: &mut Violations,
     ) -> Option<Borrower> {
+        let is_allowed = |_: &IdentifierTags| usage == Usage::Read;
+        self.borrower_allowing(is_allowed, field, given, usage, violations)
+    }
+
+    /// As [`Self::borrower`], where a borrower with only placeholders needs one that `is_allowed`.
+    pub(crate) fn borrower_allowing(
+        &self,
+        is_allowed: impl Fn(&IdentifierTags) -> bool,
+        field: &str,
+        given: Option<&mut v1::Borrower>,
+        usage: Usage,
+        violations: &mut Violations,
+    ) -> Option<Borrower> {
         let given = violations.check(field, given.ok_or("required, but not given"))?;
         let count = given.identifiers.len();
         if !check_shape(field, count, &given.customer, violations) {
@@ -271,7 +279,7 @@ impl Resolver {
         for (index, identifier) in given.identifiers.drain(..).enumerate() {
             let at = |below| format!("{field}.identifiers[{index}]{below}");
             match self.read_identifier(identifier) {
-                Ok(it) if usage.needs_types() && it.tags.id_type.is_none() => {
+                Ok(it) if usage == Usage::Record && it.tags.id_type.is_none() => {
                     violations.add(at(".id_type"), "required with a tag, but not given");
                 }
                 Ok(identifier) => read.push(identifier),
@@ -283,19 +291,20 @@ impl Resolver {
         }
 
         // Many people share a placeholder, so it is dropped if there is a real identifier.
-        if read
-            .iter()
-            .any(|identifier| identifier.placeholder.is_none())
-        {
-            read.retain(|identifier| identifier.placeholder.is_none());
-        } else if usage.needs_real_identifier()
+        let mut dropped = Vec::new();
+        if read.iter().any(|it| it.placeholder.is_none()) {
+            dropped = drop_placeholders(&mut read);
+        } else if !read.iter().any(|it| is_allowed(&it.tags))
             && let Some(error) = &read[0].placeholder
         {
             violations.add_coded(format!("{field}.identifiers[0].value"), error);
             return None;
         }
 
-        let borrower = self.of_identifiers(read);
+        let borrower = Borrower {
+            dropped,
+            ..self.of_identifiers(read)
+        };
         given
             .identifiers
             .extend(borrower.identifiers.iter().map(|identifier| {
@@ -324,16 +333,13 @@ impl Resolver {
         let mut read = Vec::new();
         for (index, subject) in subjects.iter_mut().enumerate() {
             match self.read_subject(subject) {
-                Ok(Identifier {
-                    placeholder: Some(_),
-                    ..
-                }) => {}
                 Ok(identifier) => read.push(identifier),
                 Err((below, error)) => {
                     violations.add_coded(format!("{field}.identifiers[{index}]{below}"), &error);
                 }
             }
         }
+        let dropped = drop_placeholders(&mut read);
         if read.is_empty() {
             let why = "expected a real identifier, got placeholders only";
             violations.add(format!("{field}.identifiers"), why);
@@ -345,7 +351,11 @@ impl Resolver {
             .iter()
             .map(|identifier| self.registration(identifier))
             .collect();
-        Some((self.of_identifiers(read), stored))
+        let borrower = Borrower {
+            dropped,
+            ..self.of_identifiers(read)
+        };
+        Some((borrower, stored))
     }
 
     pub(super) fn customer(
@@ -367,7 +377,7 @@ impl Resolver {
             .then_some(Gap::OutdatedCustomer);
         let preferred: Option<IdType> = identifiers.first().and_then(|first| first.id_type);
 
-        match (usage.needs_types(), outdated, preferred) {
+        match (usage == Usage::Record, outdated, preferred) {
             (true, Some(gap), _) if self.required.lacks_current(row) => {
                 violations.add_coded(field, &gap);
             }
@@ -379,7 +389,7 @@ impl Resolver {
                     identifiers,
                     customer: Some(reference.to_owned()),
                     gap,
-                    by_tag: false,
+                    ..Borrower::default()
                 });
             }
         }
@@ -401,7 +411,7 @@ impl Resolver {
                 .into_iter()
                 .map(|identifier| identifier.tags)
                 .collect(),
-            customer: None,
+            ..Borrower::default()
         }
     }
 

@@ -56,6 +56,9 @@ impl ReadContext {
         let setting = EvaluationContext::member(self.me, &view.policies, &charters);
         let mut reports = Reports::new(&setting, self.me, person.at);
         for tag in &person.tags {
+            if self.settings.placeholders.contains(&tag.rows.tag) {
+                continue;
+            }
             let known = &all[&tag.rows.tag];
             // Lists ask about many people on whom this member has said nothing.
             if known
@@ -69,7 +72,10 @@ impl ReadContext {
 
         // A loan or a receipt under a phone, card or device may be another customer's.
         let has_document = person.has_document();
-        let is_selected = |it: &IdentifierTags| !has_document || it.is_document();
+        let is_selected = |it: &IdentifierTags| {
+            (!has_document || it.is_document())
+                && !self.settings.is_placeholder(it.all.iter().copied())
+        };
         let lasting = reports.own_measure(has_document).max(suppressed_measure(
             self,
             all,

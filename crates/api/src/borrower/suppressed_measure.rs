@@ -104,7 +104,8 @@ fn disputed_loans(
     Ok(numbers)
 }
 
-/// Whether a loan's report had a flag by `at`: its own, or an earlier one that covers it.
+/// Whether a loan's report had a flag at `at` that no dispute had ended: its own, or an earlier one that
+/// covers it.
 fn is_flagged(
     context: &ReadContext,
     all: &PersonEvidence,
@@ -116,11 +117,15 @@ fn is_flagged(
         report.arrived_at,
         report.covered_by,
     ];
+    let charters = context.charters.now();
     for known in all.values() {
+        let disputes = Disputes::new(charters.policies(), &known.evidence);
         for (index, flag) in known.evidence.flags.iter().enumerate() {
+            let mut ends = disputes.covering(flag).filter_map(|it| it.ends(flag));
             if flag.reason == Reason::Overdue
                 && flag.position.time <= at
                 && dates.contains(&Some(flag.observed_at.micros()))
+                && ends.all(|end| at < end)
                 && context.own_case(known, index)? == number
             {
                 return Ok(true);

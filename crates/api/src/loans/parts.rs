@@ -183,6 +183,7 @@ mod tests {
             application: None,
             entry: CounterEntry::Unknown,
             reinstated_at: None,
+            placeholders: Vec::new(),
         };
         let author = Actor::account("backend".to_owned(), None);
         LoanBatch::new((0..300).map(report).collect(), Seed::new([1; 32]), author).into()

@@ -2,6 +2,7 @@
 
 use interlock_engine::ledger::rows::NamedApplicationRow;
 use interlock_engine::ledger::{Column, Ledger as _, loan_key};
+use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{CounterEntry, LoanReport};
 use interlock_node::config::Amount;
 use interlock_record::{MAX_CASE_REF_BYTES, MAX_RULE_VERSION_BYTES, Measure, Time};
@@ -141,16 +142,17 @@ impl LoansService {
     ) -> Validated<ValidReport> {
         let at = |name| Field { list, index, name };
         let mut violations = Violations::default();
-        // A loan that may count as running needs a real borrower.
-        let usage = match item.status() {
-            v1::LoanStatus::Settled | v1::LoanStatus::ReportedInError => Usage::End,
-            v1::LoanStatus::Current if !item.record_activity => Usage::End,
-            _ => Usage::Record,
+        // A loan that was stored before its placeholder was listed can still be ended.
+        let is_ending = match item.status() {
+            v1::LoanStatus::Settled | v1::LoanStatus::ReportedInError => true,
+            v1::LoanStatus::Current => !item.record_activity,
+            _ => false,
         };
-        let borrower = resolver.borrower(
+        let borrower = resolver.borrower_allowing(
+            |placeholder| is_ending && self.has_borrower(&item.loan, placeholder),
             &String::from(at("borrower")),
             item.borrower.as_mut(),
-            usage,
+            Usage::Record,
             &mut violations,
         );
 
@@ -208,6 +210,7 @@ impl LoansService {
         let report = LoanReport {
             loan: item.loan.clone(),
             borrower: borrower.identifiers,
+            placeholders: borrower.dropped,
             epochs: if borrower.by_tag {
                 vec![resolver.epoch]
             } else {
@@ -229,6 +232,14 @@ impl LoansService {
             gap,
             ignored,
         })
+    }
+
+    /// Whether a stored loan has this identifier. Few reports need to ask, so the read may block.
+    fn has_borrower(&self, number: &str, identifier: &IdentifierTags) -> bool {
+        let charters = self.charters.now();
+        let loan = self.evidence_reader(&charters).loan(number).ok().flatten();
+        let known = loan.map_or_default(|it| it.row.borrower());
+        known.iter().any(|it| it.all.contains(&identifier.current))
     }
 
     /// Validates a loan number. That of a stored loan may contain an identifier, so that the loan

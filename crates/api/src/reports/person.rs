@@ -57,7 +57,7 @@ pub(crate) struct Search {
 }
 
 impl PersonFile {
-    /// The measure to enforce, as the API numbers it.
+    /// The measure that the borrower meets, as the API numbers it.
     pub(super) fn result(&self) -> i32 {
         let decision = self
             .found

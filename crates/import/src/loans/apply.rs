@@ -183,11 +183,13 @@ impl Plan {
             .filter(|id| rows.fate(self.items.get(*id).row) == RowOutcome::Refused)
             .map(|id| self.items.key(id).to_owned());
         let loans = self.input.refused_keys.iter().cloned().chain(refused_items);
+        // The rows may be of the day before, and so would their corrections.
+        let days = self.items.ids().map(|id| self.items.get(id).data.as_of);
         v1::NoteRefusedRowsRequest {
             rows: rows.counts().refused,
             loans: loans.take(MAX_BATCH).collect(),
             unchanged_loans: self.no_longer_refused.clone(),
-            as_of: Some(timestamp(self.options.as_of)),
+            as_of: Some(timestamp(days.min().unwrap_or(self.options.as_of))),
         }
     }
 

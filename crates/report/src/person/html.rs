@@ -83,10 +83,19 @@ impl PersonReport {
         let is_restricted = part.measure != Measure::None;
         let how = msg!(report_because, because = part.because);
         let is_automatic = part.because == AppliedBecause::Decided;
-        let measure =
-            Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how));
+        let measure = match &part.reported_measure {
+            Some(own) => {
+                let measure = msg!(ui_measure, measure = part.measure);
+                Cell::measure(own.measure).note(Some(msg!(exposure_own, measure)))
+            }
+            None => {
+                Cell::measure(part.measure).note((is_restricted || !is_automatic).then_some(how))
+            }
+        };
 
-        let next = part.lasting_change.as_ref().and_then(|next| {
+        let next = part.lasting_change.as_ref();
+        let next = next.filter(|_| part.reported_measure.is_none());
+        let next = next.and_then(|next| {
             let measure = msg!(ui_measure, measure = next.measure);
             Some(msg!(
                 report_next_measure,
@@ -119,7 +128,7 @@ impl PersonReport {
         Section::facts(msg!(report_status), facts)
     }
 
-    /// The lender's own measure, dated if it is more severe than the enforced one.
+    /// The lender's own measure, dated if it is more severe than the node's.
     fn own_measure(&self) -> Option<Cell> {
         let measure = self.borrower.own_measure?;
         let reported = self.borrower.reported_measure.as_ref();

@@ -56,7 +56,12 @@ impl Driver<'_> {
         let decision = self
             .preview_decision(lender, person, action.clone())
             .await?;
-        let preview = Box::pin(preview_action(self.channel(lender), action));
+        let preview = Box::pin(async {
+            let mut preview = preview_action(self.channel(lender), action).await?;
+            // The audit log does not keep it.
+            preview.effect.get_or_insert_default().own_measure = None;
+            Ok(preview)
+        });
         let write = Box::pin(async {
             if self.model.has_four_eyes(lender) && self.model.with_clerks.contains(&lender) {
                 self.act_under_four_eyes(lender, person, &command).await?;

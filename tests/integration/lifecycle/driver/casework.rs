@@ -36,11 +36,11 @@ impl Driver<'_> {
             let applied = self.applied[&(lender, person)];
             if before != Some(applied) || self.op.is_maintenance() {
                 let got = self
-                    .case_measure(lender, self.borrower(lender, person))
+                    .case_decision(lender, self.borrower(lender, person))
                     .await?;
                 let what = format!("the case of {person:?} at {lender:?}");
-                self.compare(Check::Casework, what, &got, &applied);
-                self.check_restricted(lender, person, applied).await?;
+                self.compare(Check::Casework, what, &got.apply(), &applied);
+                self.check_restricted(lender, person, &got).await?;
             }
             if before > Some(applied) && before >= Some(Measure::ReduceLimit) {
                 self.check_wrongful(lender, person).await?;
@@ -104,7 +104,11 @@ impl Driver<'_> {
         CaseworkClient::new(self.channel(lender))
     }
 
-    async fn case_measure(&self, lender: Lender, borrower: v1::Borrower) -> tonic::Result<Measure> {
+    async fn case_decision(
+        &self,
+        lender: Lender,
+        borrower: v1::Borrower,
+    ) -> tonic::Result<v1::SubjectDecision> {
         let request = v1::GetCaseRequest {
             borrower: Some(borrower),
             ..case_request()
@@ -113,15 +117,14 @@ impl Driver<'_> {
         Ok(case
             .explanation
             .and_then(|it| it.decision)
-            .unwrap_or_default()
-            .apply())
+            .unwrap_or_default())
     }
 
     async fn check_restricted(
         &self,
         lender: Lender,
         person: Person,
-        applied: Measure,
+        case: &v1::SubjectDecision,
     ) -> tonic::Result<()> {
         let request = v1::ListRestrictedRequest::default();
         let listed = self
@@ -133,9 +136,9 @@ impl Driver<'_> {
         let got = listed
             .iter()
             .find(|it| it.reference == person.reference())
-            .map(v1::RestrictedCustomer::apply);
-        let expected =
-            (self.is_customer(lender, person) && applied >= Measure::Review).then_some(applied);
+            .map(|it| (it.apply(), it.result()));
+        let expected = (self.is_customer(lender, person) && case.result() >= Measure::Review)
+            .then(|| (case.apply(), case.result()));
         let what = format!("{person:?} among the restricted customers of {lender:?}");
         self.compare(Check::Casework, what, &got, &expected);
         Ok(())
@@ -165,7 +168,7 @@ impl Driver<'_> {
         let has_all_tags = self.model.rotations == 0 || self.is_customer(lender, report.borrower);
         // Neither a customer's group nor a manual action covers a passport that only the loan has.
         if let Some(borrower) = found.filter(|_| has_all_tags && !account.had_new_passport) {
-            let got = self.case_measure(lender, borrower).await?;
+            let got = self.case_decision(lender, borrower).await?.apply();
             let expected = self.applied[&(lender, report.borrower)];
             self.compare(
                 Check::Casework,

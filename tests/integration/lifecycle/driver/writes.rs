@@ -133,7 +133,7 @@ impl Driver<'_> {
         let [mut got, mut expected] = [got, expected].map(|it| it.map_err(|it| cause(&it)));
         if let Ok(expected) = &mut expected {
             if got.as_ref().is_err_and(|it| it == "APPROVAL_PENDING") {
-                // A request for approval stores its effect, without outcomes or case numbers.
+                // A request for approval stores its effect, without outcomes, case numbers or the own measure.
                 let stored = self
                     .pending(lender)
                     .await?
@@ -143,6 +143,7 @@ impl Driver<'_> {
                 expected.items.clear();
                 if let Some(effect) = &mut expected.effect {
                     effect.warnings.iter_mut().for_each(remove_cases);
+                    effect.own_measure = None;
                 }
             }
             if let Ok(got) = &mut got {
@@ -156,6 +157,7 @@ impl Driver<'_> {
                     if let Some(effect) = expected.effect.as_mut().filter(|_| is_hidden) {
                         effect.measures_hidden = true;
                         effect.measures.clear();
+                        effect.own_measure = None;
                     }
                 }
             }

@@ -269,12 +269,13 @@ async fn rows_and_totals_cover_the_running_loans_with_trouble_elsewhere() {
         .collect();
     let expected = [
         (Measure::Lock, (2, 1, "1000.25", 1)),
-        (Measure::Observe, (1, 1, "300.00", 0)),
+        // Our own loan system applies this.
+        (Measure::Freeze, (1, 1, "300.00", 0)),
     ];
     assert_eq!(measures, expected);
 
     let severe = ExportExposureRequest {
-        min_measure: Measure::Review.into(),
+        min_measure: Measure::Lock.into(),
         ..request()
     };
     assert_eq!(it.numbers(severe).await, ["lost", "no balance", "on time"]);
@@ -493,10 +494,10 @@ async fn every_listed_borrower_is_logged_and_the_cached_count_logs_nobody() {
     assert_eq!(
         measures,
         [
-            Measure::Observe,
-            Measure::Observe,
-            Measure::Observe,
-            Measure::Review
+            Measure::Review,
+            Measure::Freeze,
+            Measure::Freeze,
+            Measure::Freeze
         ]
     );
     assert!(

@@ -174,6 +174,7 @@ fn random_row(dice: &mut Dice, (lender, loan): (u32, u64), as_of: Time) -> (Stri
             application: None,
             entry: CounterEntry::Unknown,
             reinstated_at: None,
+            placeholders: Vec::new(),
         },
     )
 }

@@ -29,6 +29,17 @@ impl Planner<'_> {
             subject,
         };
 
+        // Strangers share a placeholder, so having it does not make the action this customer's.
+        if self.settings.placeholders.contains(&source)
+            && act.customer.as_deref() != Some(self.new.reference)
+            && !covered.iter().any(|tag| self.new.row.has(*tag))
+        {
+            self.planned
+                .moves
+                .push(note(ActionFate::LeftBehind, source));
+            return Ok(());
+        }
+
         if act.is_not_for(self.new.reference) && !self.possible_owners(act, &covered)?.is_empty() {
             // Under four eyes, a copy stays on the other customer's wrong document.
             let mut still_applies = false;

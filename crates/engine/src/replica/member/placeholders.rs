@@ -29,6 +29,7 @@ pub(super) fn remove_placeholders(
                 identifiers,
                 epoch: row.epoch,
                 peppers: row.peppers,
+                placeholders: Vec::new(),
             });
         }
     }

@@ -36,6 +36,8 @@ pub(super) fn is_blocked(
     let loan = flagged_loan(flag, draft, reader)?;
     let history = borrower_history(draft, loan.as_ref(), reader)?;
     let flags = history.own_flags(|it| match flag.case_ref.as_deref() {
+        // A victim marker protects the borrower, so only its own dispute blocks it.
+        Some(_) if is_marker(flag) && !is_marker(it.flag) => false,
         Some(case) => it.is_of_loan(case),
         // Without a case number, only the reason ties two flags together.
         None => it.flag.case_ref.is_none() && it.flag.reason == flag.reason,
@@ -61,8 +63,12 @@ pub(super) fn is_blocked(
     Ok(is_reported || had_notice(&flags, notice, lost_at, reader)?)
 }
 
-/// The reported loan whose number the flag has, if the flag is about its borrower. A phone, card or
-/// device of a denied loan may be the impostor's, so it can still be flagged for fraud.
+fn is_marker(flag: &Flag) -> bool {
+    flag.reason == Reason::IdentityTheftVictim
+}
+
+/// The reported loan whose number the flag has, if the flag is about its arrears or its borrower. A phone,
+/// card or device of a denied loan may be the impostor's, so it can still be flagged for fraud.
 fn flagged_loan(
     flag: &Flag,
     draft: &SaltedDraft,
@@ -71,7 +77,11 @@ fn flagged_loan(
     let Some(number) = &flag.case_ref else {
         return Ok(None);
     };
-    if flag.reason != Reason::Overdue && !flag.id_type.is_document() {
+    // The loan's next report may add any identifier to its borrower.
+    if flag.reason == Reason::Overdue {
+        return reader.loan_row(number);
+    }
+    if is_marker(flag) || !flag.id_type.is_document() {
         return Ok(None);
     }
 

@@ -68,6 +68,9 @@ pub(crate) fn without_effect(
                     found
                 }
             }
+            Statement::Flag(_) if is_blocked(draft, reader)? => {
+                Some((AnswerTarget::Nothing, NoEffect::Blocked, None))
+            }
             Statement::Flag(echo) => outdated_restore(echo, draft, &recalls, reader)?,
             Statement::Withdraw(withdraw) => withdrawn_in_vain(withdraw, reader)?,
             _ => None,

@@ -206,6 +206,7 @@ impl World {
         });
         let (reference, identifiers) = ("C-1".to_owned(), identifiers.collect());
         let customer = CustomerDraft {
+            placeholders: Vec::new(),
             reference,
             group: String::new(),
             identifiers,

@@ -253,6 +253,7 @@ impl Lender {
         let mut this = Self { lone, others };
         this.take_over();
         let customer = |number: u8| CustomerDraft {
+            placeholders: Vec::new(),
             reference: format!("customer-{number}"),
             group: String::new(),
             identifiers: vec![CustomerIdentifier {

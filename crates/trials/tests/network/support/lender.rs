@@ -70,6 +70,7 @@ pub(crate) fn report(status: LoanStatus, as_of: i64) -> LoanReport {
         application: None,
         entry: CounterEntry::Unknown,
         reinstated_at: None,
+        placeholders: Vec::new(),
     }
 }
 

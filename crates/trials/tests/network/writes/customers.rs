@@ -203,6 +203,7 @@ fn play(policy: &str, ops: Vec<Op>) {
                     tags: vec![(1, subject(tag))],
                 };
                 let customer = CustomerDraft {
+                    placeholders: Vec::new(),
                     reference: format!("C-{customer}"),
                     group: if good {
                         "good".to_owned()
@@ -279,6 +280,7 @@ fn after_a_conflict_a_start_restores_the_counts_that_the_stored_row_lacks() {
     // Whether the registration counts as a change.
     let register = |lone: &mut Lone, checks: &[u32]| {
         let customer = CustomerDraft {
+            placeholders: Vec::new(),
             reference: "C-1".to_owned(),
             group: String::new(),
             identifiers: vec![CustomerIdentifier {

@@ -246,6 +246,7 @@ impl<'a> Load<'a> {
                 application: None,
                 entry: CounterEntry::Unknown,
                 reinstated_at: None,
+                placeholders: Vec::new(),
                 keep_private: true,
             };
             self.repayments

@@ -26,6 +26,8 @@ pub(super) struct LoanDisputes {
     pub uncounted: Option<LostActivity>,
     /// The id and the observation time of each of its flags. Empty unless it has been disputed.
     pub flags: Vec<(StatementId, i64)>,
+    /// Whether one of them is live. A lost dispute of the loan's activity leaves them so.
+    pub has_live_flag: bool,
 }
 
 /// A dispute that names the case of a flag, with that flag.
@@ -100,6 +102,7 @@ impl History<'_> {
         Ok(LoanDisputes {
             lost,
             uncounted: LostActivity::deciding(activities),
+            has_live_flag: flags.iter().any(KnownFlag::is_live),
             flags: flags
                 .iter()
                 .map(|it| (it.placed.id, it.flag.observed_at.micros()))
@@ -108,7 +111,7 @@ impl History<'_> {
     }
 
     /// When the case with these flags lost the dispute that blocks a new flag for `reason`, µs. A flag that
-    /// followed the dispute ends the block for its reason, and so does one that was never disputed.
+    /// followed the dispute ends the block for its reason, and so does a live one that was never disputed.
     /// `of_loan` is the block of the loan with the case's number.
     pub(crate) fn case_lost_at(
         &self,
@@ -132,9 +135,13 @@ impl History<'_> {
         losses.extend(of_loan.map(|it| (Reason::Overdue, it.closed_at)));
 
         let is_flagged = |reason: Reason| {
+            let own_loss = losses.get(&reason);
+            let loss = own_loss.or_else(|| losses.values().max());
             flags.iter().any(|it| {
+                let follows = Some(&it.placed.position.time.micros()) > loss;
                 it.flag.reason == reason
-                    && Some(&it.placed.position.time.micros()) > losses.get(&reason)
+                    && it.flag.derived_from.is_empty()
+                    && (follows || (own_loss.is_none() && it.is_live()))
                     && it.is_valid()
             })
         };

@@ -87,14 +87,15 @@ pub(super) fn standing(row: &LoanRow, disputes: &LoanDisputes, policy: &Policy) 
         .as_ref()
         .map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1));
     let unresolved = last.filter(|it| it.resumed_at.is_none());
-    let has_arrears = row.is_running()
-        && row
-            .payment()
-            .is_some_and(|it| it.severity(policy).is_some());
+    let has_unflagged_arrears = row.is_running()
+        && row.dated_payment().is_some_and(|it| {
+            (it.flagged.is_empty() || !disputes.has_live_flag)
+                && it.state.severity(policy).is_some()
+        });
     LoanStanding {
         block,
         uncounted: disputes.uncounted,
-        is_suppressed: block.is_some() && has_arrears,
+        is_suppressed: block.is_some() && has_unflagged_arrears,
         cleared_until,
         unresolved: unresolved.map_or_default(|it| it.disputes),
     }

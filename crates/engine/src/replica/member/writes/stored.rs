@@ -240,6 +240,7 @@ fn customer(
         identifiers: identifiers.collect(),
         epoch: customer.epoch,
         peppers: customer.peppers.clone(),
+        placeholders: Vec::new(),
     }
 }
 
@@ -256,6 +257,8 @@ fn report_row(report: LoanReport) -> ReportRow {
         keep_private,
         reinstated_at,
         entry,
+        // The loan's next report removes them.
+        placeholders: _,
     } = report;
     let borrower = rows(&borrower);
     ReportRow {
@@ -311,5 +314,6 @@ fn loan_report(row: ReportRow) -> LoanReport {
         application,
         entry,
         reinstated_at,
+        placeholders: Vec::new(),
     }
 }

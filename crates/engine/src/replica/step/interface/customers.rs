@@ -19,6 +19,8 @@ pub struct CustomerDraft {
     pub epoch: u32,
     /// See [`CustomerRow::peppers`].
     pub peppers: Vec<PepperId>,
+    /// The tags of the placeholders that were given beside `identifiers`. A stored customer loses these.
+    pub placeholders: Vec<SubjectTag>,
 }
 
 impl CustomerDraft {
@@ -38,11 +40,12 @@ impl CustomerDraft {
             return row;
         }
 
+        let is_given = |tag: &SubjectTag| row.has(*tag) || self.placeholders.contains(tag);
         let mut identifiers = stored.real_identifiers(settings);
         identifiers.retain(|old| {
             old.id_type.is_some_and(IdType::is_document)
                 && self.identifiers.iter().all(|it| it.id_type != old.id_type)
-                && !old.tags.iter().any(|(_, tag)| row.has(*tag))
+                && !old.tags.iter().any(|(_, tag)| is_given(tag))
         });
         if identifiers.is_empty() {
             return row;
@@ -186,4 +189,40 @@ pub struct BrakeState {
     pub engaged_at: Option<Time>,
     /// How many subjects wait.
     pub waiting: u64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_update_keeps_an_omitted_document_unless_it_was_given_as_a_placeholder() {
+        let (document, phone) = (SubjectTag([1; 32]), SubjectTag([2; 32]));
+        let identifier = |id_type, tag| CustomerIdentifier {
+            id_type: Some(id_type),
+            tags: vec![(1, tag)],
+        };
+        let mut draft = CustomerDraft {
+            reference: "C-1".to_owned(),
+            group: String::new(),
+            identifiers: vec![
+                identifier(IdType::IdNumber, document),
+                identifier(IdType::Phone, phone),
+            ],
+            epoch: 1,
+            peppers: Vec::new(),
+            placeholders: Vec::new(),
+        };
+        let stored = draft.row();
+        let settings = LocalSettings::default();
+        let keeps = |draft: &CustomerDraft| {
+            let row = draft.row_after(Some(&stored), RegistrationKind::Update, &settings);
+            row.has(document)
+        };
+
+        draft.identifiers.remove(0);
+        assert!(keeps(&draft));
+        draft.placeholders.push(document);
+        assert!(!keeps(&draft));
+    }
 }

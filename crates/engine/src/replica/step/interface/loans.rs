@@ -1,6 +1,6 @@
 //! Loan reports and their outcomes.
 
-use interlock_record::{Measure, Statement, StatementId, Time, WithdrawCause};
+use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, WithdrawCause};
 use interlock_types::loans::LoanState;
 
 use crate::ledger::rows::{Absence, ListEdition, ListTotals, LoanRow, LostActivity, LostDispute};
@@ -92,6 +92,8 @@ pub struct LoanReport {
     pub loan: String,
     /// The borrower's identifiers, each with its type, the preferred one first.
     pub borrower: Vec<IdentifierTags>,
+    /// The tags of the placeholders that it gave beside them. The stored loan loses these.
+    pub placeholders: Vec<SubjectTag>,
     /// The pepper epochs in which the borrower's tags are known.
     pub epochs: Vec<u32>,
     /// The loan's state.
@@ -132,6 +134,7 @@ impl LoanReport {
             application: None,
             entry: CounterEntry::Unknown,
             reinstated_at: None,
+            placeholders: Vec::new(),
         }
     }
 }

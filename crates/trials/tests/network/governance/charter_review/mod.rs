@@ -163,6 +163,7 @@ fn customer(reference: &str, tags: &[SubjectTag]) -> CustomerDraft {
         });
     let (reference, identifiers) = (reference.to_owned(), identifiers.collect());
     CustomerDraft {
+        placeholders: Vec::new(),
         reference,
         group: String::new(),
         identifiers,

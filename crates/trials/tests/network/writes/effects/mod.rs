@@ -71,6 +71,7 @@ fn customer(reference: &str, group: &str, identifiers: &[(IdType, u8)]) -> Custo
     };
     let identifiers = identifiers.iter().map(identifier).collect();
     CustomerDraft {
+        placeholders: Vec::new(),
         reference: reference.to_owned(),
         group: group.to_owned(),
         identifiers,

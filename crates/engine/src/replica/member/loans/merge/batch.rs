@@ -68,7 +68,11 @@ impl MergedLoan {
         }
 
         // A document that has been listed as a placeholder since loses its flags to the other identifiers.
-        let is_placeholder = |it: &IdentifierTags| settings.is_placeholder(it.all.iter().copied());
+        let is_placeholder = |it: &IdentifierTags| {
+            let mut dropped = accepted.iter().flat_map(|it| &reports[it.0].placeholders);
+            settings.is_placeholder(it.all.iter().copied())
+                || dropped.any(|tag| it.all.contains(tag))
+        };
         if !accepted.is_empty() && !self.is_backfill && !self.borrower.iter().all(is_placeholder) {
             self.remove_documents(|it, _| is_placeholder(it));
         }

@@ -187,7 +187,7 @@ impl ReadContext {
         let quota = if is_held { self.quota().await? } else { None };
         let named = published.statements.iter().zip(&published.outcomes);
         let named = named.map(|(id, it)| {
-            if it.is_refused() {
+            if it.is_refused() || it.needs_caller() {
                 Vec::new()
             } else {
                 id.0.to_vec()

@@ -81,6 +81,7 @@ async fn a_repeated_fraud_case_spares_only_the_borrower_who_won() {
     let node = &acme.0.nodes[0];
     let li = staff(node, "li", "flag");
     let old_notice = li.call(&fraud_case("n 1")).await.expect("it is answered");
+    assert!(old_notice.statements[0].is_empty());
     let why = old_notice.outcomes[0].why_diagnostic.as_ref();
     assert_eq!(
         why.map(v1::Diagnostic::code),
@@ -162,6 +163,30 @@ async fn a_loan_stays_blocked_under_a_new_number() {
     // A loan that begins to be reported months later is another one.
     acme.on("04-01").await;
     assert_eq!(acme.reports("L-3", "04-01", ARREARS)["result"], "APPLIED");
+}
+
+#[tokio::test]
+async fn a_new_number_is_blocked_if_it_comes_with_the_sale_or_before_it() {
+    for is_one_list in [true, false] {
+        let acme = Lender::start(3).await;
+        let flag = acme.overdue(WHO, "2090-01-01", "");
+        acme.concede(&flag, "NOT_MINE").await;
+
+        if is_one_list {
+            let path = acme.0.path("list.csv");
+            let titles = "loan,id_number,status,days_overdue,notice_ref,buyer";
+            let table = format!("{titles}\nL-2,{ID},OVERDUE,98,N-1,\nL-1,{ID},SOLD,,,acme\n");
+            std::fs::write(&path, table).expect("the directory is writable");
+            let options = "--as-of 2090-01-04T00:00:00Z --applied-measure LOCK --yes";
+            let imported = acme.run(&format!("loan import {} {options}", path.display()));
+            assert_eq!(imported["blocked"], 1, "{imported}");
+        } else {
+            assert_eq!(acme.reports("L-2", "01-04", ARREARS)["result"], "APPLIED");
+            acme.reports("L-1", "01-04", "--status SOLD --buyer acme");
+        }
+        acme.on("01-05").await;
+        assert_eq!(acme.announced(), "NONE", "one list: {is_one_list}");
+    }
 }
 
 #[tokio::test]

@@ -312,7 +312,7 @@ impl LoanRow {
     }
 }
 
-fn is_arrears(flag: &KnownFlag<'_>) -> bool {
+pub(super) fn is_arrears(flag: &KnownFlag<'_>) -> bool {
     flag.flag.reason == Reason::Overdue && flag.flag.derived_from.is_empty()
 }
 

@@ -241,8 +241,12 @@ impl Planner<'_> {
             main,
         };
 
-        let (history, findings) =
-            read_history_and_add_tags(number, &mut loan, &self.reports[main], &self.borrowers)?;
+        let (history, findings) = read_history_and_add_tags(
+            number,
+            &mut loan,
+            (&self.reports[main], &self.batch.reports),
+            &self.borrowers,
+        )?;
         loan.findings = findings;
         self.reinstate(&mut loan, &mut reports.accepted);
 

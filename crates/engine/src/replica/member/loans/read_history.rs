@@ -1,7 +1,7 @@
 //! Reads what has already been signed about a loan: by earlier reports, by other calls, or before
 //! the loan's row was lost.
 
-use interlock_record::{Reason, SubjectTag, Time, WithdrawCause};
+use interlock_record::{Reason, StatementId, SubjectTag, Time, WithdrawCause};
 use interlock_types::loans::LoanStatus;
 
 use crate::ledger::LedgerError;
@@ -12,6 +12,7 @@ use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::borrowers::Borrowers;
 use crate::replica::member::loans::lost::LoanDisputes;
 use crate::replica::member::loans::merge::MergedLoan;
+use crate::replica::member::loans::standing::standing;
 use crate::replica::step::interface::LoanReport;
 
 /// What the evidence says about a loan, beyond its reports.
@@ -25,14 +26,16 @@ pub(super) struct EvidenceFindings {
     pub erased_repayment: Option<Time>,
     /// The disputes that it has lost. A reinstatement removes the one that keeps it from counting.
     pub disputes: LoanDisputes,
+    /// If it is blocked and has been sold to this member: the flags that it has under a new number.
+    pub renumbered_flags: Vec<StatementId>,
 }
 
 /// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
-/// `report` is its main report.
+/// `report` is its main report, and `batch` has those of all loans.
 pub(super) fn read_history_and_add_tags<'a>(
     number: &str,
     loan: &mut MergedLoan,
-    report: &LoanReport,
+    (report, batch): (&LoanReport, &[LoanReport]),
     borrowers: &Borrowers<'a>,
 ) -> Result<(History<'a>, EvidenceFindings), LedgerError> {
     let related = |identifiers: &[IdentifierTags]| {
@@ -82,7 +85,13 @@ pub(super) fn read_history_and_add_tags<'a>(
     } else {
         None
     };
-    let disputes = history.loan_disputes((number, &loan.row), &loan.borrower, entry)?;
+    let disputes = history.loan_disputes((number, &loan.row), &loan.borrower, entry, batch)?;
+    let mut renumbered_flags = Vec::new();
+    if loan.row.latest.status() == LoanStatus::Sold
+        && let Some(block) = standing(&loan.row, &disputes, history.reader.policy()).block
+    {
+        renumbered_flags = history.flags_under_new_numbers((number, &loan.row), block)?;
+    }
     history.extend(retracted.iter().copied())?;
 
     if loan.row.latest != loan.stored.latest {
@@ -93,6 +102,7 @@ pub(super) fn read_history_and_add_tags<'a>(
         has_new_tag,
         erased_repayment,
         disputes,
+        renumbered_flags,
     };
     Ok((history, findings))
 }

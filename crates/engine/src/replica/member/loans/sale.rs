@@ -16,6 +16,9 @@ impl Derivation<'_> {
         let row = &self.loan.row;
         let reader = self.history.reader;
         self.withdraw_corrected();
+        let renumbered = self.loan.findings.renumbered_flags.iter();
+        self.statements
+            .extend(renumbered.map(|id| withdrawal(*id, WithdrawCause::ExpiredEarly)));
 
         // A list may repeat the sale in later months without its buyer.
         let sales = row

@@ -71,7 +71,7 @@ impl EvidenceReader<'_> {
     ) -> Result<LoanStanding, LedgerError> {
         let borrower = row.borrower();
         let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
-        let disputes = history.loan_disputes((number, row), &borrower, entry)?;
+        let disputes = history.loan_disputes((number, row), &borrower, entry, &[])?;
         Ok(standing(row, &disputes, self.policy()))
     }
 }

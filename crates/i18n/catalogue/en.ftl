@@ -344,6 +344,7 @@ explain_meaning =
         [CLOSE] : close the account
        *[other] { "" }
     }
+explain_how_own = our loan system’s own decision; without it: { $measure }
 explain_how =
     { $because ->
         [CONFIRMED] approved manually
@@ -444,8 +445,8 @@ explain_note_suspicion = FRAUD_SUSPECTED is a suspicious application to verify, 
 # $effective is known if it differs from $measure.
 explain_note_own_decision =
     { KNOWN($effective) ->
-        [yes] our own decision is { $measure } ({ $effective } is in force): it also counts our flags that are not shared, and does not count us as a peer
-       *[no] our own decision is { $measure }: it also counts our flags that are not shared, and does not count us as a peer
+        [yes] our own decision is { $measure } ({ $effective } is in force): it also counts our flags that are not shared, ignores placeholders, and does not count us as a peer
+       *[no] our own decision is { $measure }: it also counts our flags that are not shared, ignores placeholders, and does not count us as a peer
     }
 explain_note_own_measure = we apply { $measure } ourselves, as we reported for { $time }: it stays until we report a change
 explain_note_verify_identity = verify identity before lending: this person has reported identity theft. The marker is not an accusation

@@ -352,6 +352,7 @@ explain_meaning =
     { $measure ->
        *[other] { "" }
     }
+explain_how_own = 本机构信贷系统自行作出的决定；若无此项：{ $measure }
 explain_how =
     { $because ->
         [CONFIRMED] 已人工确认
@@ -452,8 +453,8 @@ explain_note_suspicion = { "" }
 # $effective is known if it differs from $measure.
 explain_note_own_decision =
     { KNOWN($effective) ->
-        [yes] 本机构自己得出的决定是{ $measure }（目前生效：{ $effective }）：本机构不对外共享的标记也计入，同业中不含本机构
-       *[no] 本机构自己得出的决定是{ $measure }（目前生效：{ $measure }）：本机构不对外共享的标记也计入，同业中不含本机构
+        [yes] 本机构自己得出的决定是{ $measure }（目前生效：{ $effective }）：本机构不对外共享的标记也计入，占位值不计入，同业中不含本机构
+       *[no] 本机构自己得出的决定是{ $measure }（目前生效：{ $measure }）：本机构不对外共享的标记也计入，占位值不计入，同业中不含本机构
     }
 explain_note_own_measure = 据本机构 { $time } 的报送，本机构自行执行{ $measure }：在报送变更前仍然有效
 explain_note_verify_identity = 此人反映身份被冒用，放款前请核实是否为本人；保护标记不是不良记录

@@ -28,6 +28,13 @@ impl Render for ActView {
         if self.repeated_request {
             write!(f, " (done by an earlier call with this idempotency key)")?;
         }
+        let result = self.decision.result();
+        if result != *apply {
+            write!(
+                f,
+                "\nthe borrower meets {result}, which our loan system applies itself"
+            )?;
+        }
         Ok(())
     }
 }

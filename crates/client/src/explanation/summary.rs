@@ -8,8 +8,8 @@ use interlock_record::{ActivityKind, Measure, Reason, Time};
 use super::{Lists, Writer, check_notes, duration, name};
 use crate::Remarks;
 use crate::view::{
-    ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint, Term,
-    member_list,
+    ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint,
+    ReportedMeasureView, Term, member_list,
 };
 
 /// The headline names the explained instant if it is further than this from the present.
@@ -25,7 +25,10 @@ impl Writer<'_> {
         } = self.account;
         let times = at.zip(freshness.as_of);
         let times = times.filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
+        let own = self.overruling_measure();
+        let measure = own.map_or(decision.apply, |it| it.measure);
         let how = match decision.because {
+            _ if own.is_some() => Some(msg!(explain_how_own, measure = name(decision.apply))),
             AppliedBecause::Decided | AppliedBecause::Unspecified => None,
             because => Some(msg!(
                 explain_how,
@@ -35,21 +38,24 @@ impl Writer<'_> {
         };
         msg!(
             explain_headline,
-            measure = name(decision.apply),
-            meaning = msg!(explain_meaning, measure = decision.apply),
+            measure = name(measure),
+            meaning = msg!(explain_meaning, measure),
             time = times.map(|(at, _)| self.minute(at)),
             how,
         )
     }
 
     pub(super) fn summary(&self) -> Vec<Message> {
-        let lines = [
-            self.period(),
-            self.reasons(),
+        // The period and the reasons are those of the node's measure.
+        let mut lines = Vec::new();
+        if self.overruling_measure().is_none() {
+            lines.extend([self.period(), self.reasons()]);
+        }
+        lines.extend([
             Some(self.consortium()),
             self.earlier(),
             self.check_summary(),
-        ];
+        ]);
         lines.into_iter().flatten().collect()
     }
 
@@ -199,13 +205,14 @@ impl Writer<'_> {
             .collect()
     }
 
-    /// The lender's own measure, if it is more severe than the headline's.
-    fn own_restriction(&self) -> Option<Message> {
-        let own = self.account.borrower.reported_measure.as_ref()?;
-        if own.measure == Measure::Observe {
-            return None;
-        }
+    /// The lender's own measure, if it restricts the borrower more than the node's.
+    fn overruling_measure(&self) -> Option<&ReportedMeasureView> {
+        let own = self.account.borrower.reported_measure.as_ref();
+        own.filter(|it| it.measure != Measure::Observe)
+    }
 
+    fn own_restriction(&self) -> Option<Message> {
+        let own = self.overruling_measure()?;
         Some(msg!(
             explain_note_own_measure,
             measure = name(own.measure),

@@ -263,7 +263,7 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
 /// The number of columns in an audit export without a filter.
 pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
 /// In CSV, the columns from one of these on follow `time_zone`, so that its position stays fixed.
-pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 3] = ["request", "dispute_state", "mild"];
+pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 4] = ["request", "dispute_state", "mild", "result"];
 
 /// The node fills `customers` only for a request with a filter.
 pub(super) const AUDIT: &[Column<AuditRow>] = &[

@@ -93,8 +93,10 @@ impl PersonReport {
             }
         };
 
-        let next = part.lasting_change.as_ref();
-        let next = next.filter(|_| part.reported_measure.is_none());
+        let next = match part.reported_measure {
+            Some(_) => None,
+            None => part.lasting_change.as_ref(),
+        };
         let next = next.and_then(|next| {
             let measure = msg!(ui_measure, measure = next.measure);
             Some(msg!(

@@ -145,6 +145,13 @@ impl Render for ExplanationView {
             "apply    {} ({}){until}",
             decision.apply, decision.because
         )?;
+        if let Some(own) = &self.borrower.reported_measure {
+            writeln!(
+                f,
+                "result   {} (our loan system applies it itself)",
+                own.measure
+            )?;
+        }
         for (whose, held) in [("consortium", &decision.consortium), ("own", &decision.own)] {
             writeln!(f, "{whose}: {}", sentence(held))?;
         }

@@ -2,11 +2,14 @@
 
 use std::fs;
 
+use interlock_record::unhex;
+use interlock_wire::v1;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::maps::status;
 use super::{LIST, POLICY, counts, day, import, map_option, person, rows, with_counter};
+use crate::support::approvals::owner;
 use crate::support::commands::CONSENT;
 use crate::support::consortium::Consortium;
 use crate::support::governed::word;
@@ -74,7 +77,7 @@ async fn a_placeholder_that_is_listed_later_frees_its_customers_and_its_flag_can
     let customers = "reference,id_number,phone\nC-1,12345678,0799000042\nC-2,12345678,\n";
     import(acme, "customers import", customers).success();
     assert_ne!(announced(acme, "--customer C-1"), "NONE");
-    let other = "reference,id_number,phone\nC-3,23456789,0799000043\n";
+    let other = "reference,id_number,phone\nC-3,23456789,0799000043\nC-4,23456789,0799000044\n";
     import(acme, "customers import", other).success();
     let lock = "--measure REVIEW --until 30d --by li --why checked";
     acme.ask(&format!("review override --id-number 23456789 {lock}"))
@@ -100,14 +103,22 @@ async fn a_placeholder_that_is_listed_later_frees_its_customers_and_its_flag_can
         let file = acme.path("export.csv");
         let _ = fs::remove_file(&file);
         acme.ask(&format!(
-            "export customers --by li --why checked --out {}",
+            "export decisions --customers --by li --why checked --out {}",
             word(&file)
         ));
         let export = fs::read_to_string(file).expect("it is written");
-        let free = export.lines().filter(|it| it.ends_with(",NONE")).count();
-        (free == 3).then_some(()).ok_or(export)
+        let free = export
+            .lines()
+            .filter(|it| it.ends_with(",\"NONE\""))
+            .count();
+        (free == 4).then_some(()).ok_or(export)
     })
     .await;
+
+    let letter = acme.ask(&format!(
+        "explain --customer C-2 --borrower --lang en {CONSENT}"
+    ));
+    assert!(!letter.success().to_string().contains("late"));
 
     let error = format!(
         "--id-number 12345678 --as-of {} --status REPORTED_IN_ERROR",
@@ -132,16 +143,34 @@ async fn a_stored_masked_pan_is_removed_when_it_is_sent_again() {
         .as_str()
         .expect("a tag");
     let by_tag = format!("--tag {tag}");
-    let report = |who: &str, days_ago| {
-        let state = "--status OVERDUE --days-overdue 95 --applied-measure LOCK --notice-ref N-1";
-        let as_of = day(days_ago);
-        acme.ask(&format!("loan report A {who} --as-of {as_of} {state}"))
-            .success();
+    let identifier = v1::Identifier {
+        id_type: v1::IdType::IdNumber.into(),
+        by: unhex(tag).map(v1::identifier::By::Tag),
     };
-    report(&format!("{by_tag} --id-type ID_NUMBER"), 1);
+    let loan = v1::LoanReport {
+        loan: "A".to_owned(),
+        borrower: Some(v1::Borrower {
+            identifiers: vec![identifier],
+            ..Default::default()
+        }),
+        as_of: format!("{}T00:00:00Z", day(2)).parse().ok(),
+        status: v1::LoanStatus::Overdue.into(),
+        days_overdue: 95,
+        applied_measure: Some(v1::Measure::Lock.into()),
+        notice_ref: "N-1".to_owned(),
+        ..Default::default()
+    };
+    let request = v1::ReportLoansRequest {
+        loans: vec![loan],
+        ..Default::default()
+    };
+    owner(acme).call(&request).await.expect("it is reported");
     assert_ne!(announced(acme, &by_tag), "NONE");
 
-    report("--id-number XXXPK4821X --phone 9812345670", 0);
+    let state = "--status OVERDUE --days-overdue 97 --applied-measure LOCK --notice-ref N-1";
+    let who = "--id-number XXXPK4821X --phone 9812345670";
+    acme.ask(&format!("loan report A {who} --as-of 0s {state}"))
+        .success();
     assert_eq!(announced(acme, &by_tag), "NONE");
 }
 
@@ -236,6 +265,8 @@ async fn a_list_neither_overrules_nor_hides_behind_a_later_report() {
 
     // The file of that day, imported under the next.
     let stale = "loan,id_number,days_overdue,as_of\nA,#1,95,@2\n";
+    let late = import(acme, &format!("{LIST} {}T09:00", day(1)), stale);
+    assert!(!late.stderr.contains("more than a day"), "{late:?}");
     import(acme, &format!("{LIST} @1"), stale);
     assert_eq!(status(acme, "A"), "CURRENT");
 

@@ -38,7 +38,17 @@ impl ReadContext {
         let charters = self.charters.now();
         let view = self.own_view();
         let setting = EvaluationContext::member(self.me, &view.policies, &charters);
-        let known: Vec<_> = person.tags.iter().map(|tag| &all[&tag.rows.tag]).collect();
+        // What is reported under a placeholder is about strangers.
+        let blank = SubjectEvidence::default();
+        let known = person.tags.iter().map(|tag| {
+            let is_placeholder = self.settings.placeholders.contains(&tag.rows.tag);
+            if is_placeholder {
+                &blank
+            } else {
+                &all[&tag.rows.tag]
+            }
+        });
+        let known: Vec<_> = known.collect();
         let mut reports = Reports::new(&setting, self.me, at);
         for (tag, known) in person.tags.iter().zip(&known) {
             reports.add(tag.rows.identifier, &known.evidence, tag.applied());

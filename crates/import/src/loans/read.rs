@@ -250,6 +250,7 @@ impl LoanReader<'_> {
 
         if let Some((date, cell)) = row.date(Field::AsOf)?
             && is_too_far(date, date, LONGEST_DAY)
+            && !self.is_day_before(date)
         {
             return Err(cell.blame(cause!(OtherDate)));
         }
@@ -291,10 +292,14 @@ impl LoanReader<'_> {
         let as_of = self.options.as_of;
         let mut cells = row.all(Field::AsOf).chain(row.all(Field::ListDay));
         let stated = cells.find_map(|it| it.date().or_else(|| Some(it.period()?.0)));
-        let is_day_before =
-            |at: &Time| self.zone.day_number(*at) + 1 == self.zone.day_number(as_of);
-        let own = stated.or(row.caption_day).filter(is_day_before);
+        let own = stated
+            .or(row.caption_day)
+            .filter(|it| self.is_day_before(*it));
         own.filter(|_| !self.options.trust_as_of).unwrap_or(as_of)
+    }
+
+    fn is_day_before(&self, at: Time) -> bool {
+        self.zone.day_number(at) + 1 == self.zone.day_number(self.options.as_of)
     }
 
     /// The row's state, allowing for what ledgers show of a loan that is not late: a recovered write-off,

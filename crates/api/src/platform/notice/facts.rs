@@ -74,7 +74,8 @@ fn add_notice_facts(
     past: Option<Time>,
     at: Time,
 ) -> Result<(), LedgerError> {
-    let all = context.evidence(&context.profile(borrower)?)?;
+    let mut all = context.evidence(&context.profile(borrower)?)?;
+    all.retain(|tag, _| !context.settings.placeholders.contains(tag));
     part.arrears = reported_arrears(context, &all, at)?;
     for dispute in &mut part.disputes {
         dispute.received_at = super::received::received_at(context, dispute)?;

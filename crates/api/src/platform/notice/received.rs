@@ -18,8 +18,10 @@ pub(super) fn received_at(
     context: &ReadContext,
     dispute: &v1::BorrowerDispute,
 ) -> Result<Option<Timestamp>, LedgerError> {
-    let opened = dispute.since.and_then(|at| time(&at).ok());
-    let Some(opened) = opened.filter(|_| !dispute.flag.is_empty()) else {
+    if dispute.flag.is_empty() {
+        return Ok(None);
+    }
+    let Some(opened) = dispute.since.and_then(|at| time(&at).ok()) else {
         return Ok(None);
     };
 
@@ -40,7 +42,8 @@ pub(super) fn received_at(
 
 /// A binary search, since entries are numbered in the order of their times.
 fn first_entry_from(context: &ReadContext, start: Time, head: u64) -> Result<u64, LedgerError> {
-    let (mut low, mut high) = (1, head + 1);
+    let mut low = 1;
+    let mut high = head + 1;
     while low < high {
         let middle = low.midpoint(high);
         if time_of(&context.audit_entry(middle)?) < Some(start) {

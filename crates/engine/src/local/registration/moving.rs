@@ -29,11 +29,9 @@ impl Planner<'_> {
             subject,
         };
 
-        // Strangers share a placeholder, so having it does not make the action this customer's.
-        if self.settings.placeholders.contains(&source)
-            && act.customer.as_deref() != Some(self.new.reference)
-            && !covered.iter().any(|tag| self.new.row.has(*tag))
-        {
+        if self.settings.placeholders.contains(&source) && !self.is_only_owner(&covered)? {
+            let own = self.new.row.subjects().collect();
+            self.replace_copies(kind, act.audit, &own, None)?;
             self.planned
                 .moves
                 .push(note(ActionFate::LeftBehind, source));
@@ -141,6 +139,16 @@ impl Planner<'_> {
                 .extend(released.map(|(fate, subject)| note(fate, subject)));
         }
         Ok(())
+    }
+
+    /// Whether the real identifiers that an action covers are this customer's, and nobody else's. Strangers
+    /// share a placeholder, so having it does not make the action theirs.
+    fn is_only_owner(&self, covered: &Tags) -> Result<bool, LedgerError> {
+        let mut owners = Vec::new();
+        for tag in covered.difference(&self.settings.placeholders) {
+            owners.extend(self.local(*tag)?.customers);
+        }
+        Ok(!owners.is_empty() && owners.iter().all(|it| it.reference == self.new.reference))
     }
 
     /// Takes an action off the identifiers that are not the customer's. `own` is the action as it now

@@ -279,7 +279,7 @@ test("an exemption shows its effect first, needs a reason, and can be ended", as
   const page = await signIn(t, site, reviewer);
   await search(page, "C-2");
   await follow(action(page, "exempt"));
-  assert.match(await page.locator("label:has([value=REVIEW]) .effect").innerText(), /Locked\s*→\s*Ask for proof/);
+  assert.match(await page.locator("label:has([value=REVIEW]) .effect").innerText(), /unchanged: Locked.*“Ask for proof” would apply/s);
   for (const why of [" ", `Her number is ${idNumber(2)}`]) {
     assert.equal((await submitAction(page, "REVIEW", why)).status(), 422);
   }

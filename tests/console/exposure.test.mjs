@@ -66,7 +66,7 @@ test("one uploaded list is enough to find, open and download the loans at risk",
   assert.match(usual, /"L-1","CURRENT","true","0","","1200"/);
   assert.doesNotMatch(usual, /"L-4"/);
   await page.getByLabel("Include mild arrears elsewhere").check();
-  assert.match(await download(page), /^"L-4",.*,"true"\r?$/m);
+  assert.match(await download(page), /^"L-4",.*,"true","NONE"\r?$/m);
 
   const before = await logs();
   assert.match(before[1], /List of loans at risk/);

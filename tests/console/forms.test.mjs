@@ -78,7 +78,7 @@ test("a complaint keeps its ticks, answer and reason, and its answers are one ro
   await approver.locator("#decision-why").fill("Agreed");
   await follow(approver.locator("#requests button[value=YES]"));
   await page.goto("/work?kind=approvals&whose=mine");
-  assert.deepEqual(await page.locator("tbody td.text").evaluateAll((cells) => cells.map((it) => it.firstChild.data)), ["Answers to 2 disputes"]);
+  assert.deepEqual(await page.locator("tbody td.text").evaluateAll((cells) => cells.map((it) => it.firstChild.data)), ["Answers to 2 disputes from one complaint"]);
 });
 
 test("a previewed form survives a change of language and Back, and is not requested twice", async (t) => {
@@ -139,7 +139,7 @@ test("routine requests keep their ticks after an error, and are not cut off", as
   const clerk = await signIn(t, site, li);
   await search(clerk, idNumber(5));
   await follow(clerk.locator('a[href$="/loan"]'));
-  await preview(clerk, { loan: "L-5", status: "OVERDUE", days_overdue: "5", applied_measure: "NONE", notice_ref: "N-1" });
+  await preview(clerk, { loan: "L-5", status: "OVERDUE", days_overdue: "95", applied_measure: "LOCK", notice_ref: "N-1" });
   await send(clerk, "The instalment of last week has not arrived, and the borrower does not answer");
 
   const page = await signIn(t, site, wang, { width: 1280 });
@@ -201,7 +201,7 @@ test("a recall is audited with its rule version and its count, under no borrower
   assert.equal(recalls.length, 3);
   for (const entry of recalls) {
     assert.match(entry.detail, /rule version v7, cause ERROR, live flags 2\b/);
-    assert.equal(entry.subject, undefined);
+    assert.equal(entry.subject, "");
   }
 });
 

@@ -155,7 +155,8 @@ test("an approver is asked again when a request would now lock somebody", async 
     await assert.rejects(acme.call("Platform/RaiseFlags", { flags }, li), /APPROVAL_PENDING/);
     await page.goto("/work/approvals");
     await follow(page.locator("table.queue tbody a").first());
-    assert.match(await effect(), new RegExp(`No restriction\\s*→\\s*Reduced limit\\s*${people.length} borrower`));
+    const expected = people.length === 1 ? /applies “Locked” itself.*“Reduced limit” would apply/ : /No restriction\s*→\s*Reduced limit\s*2 borrowers/;
+    assert.match(await effect(), expected);
 
     const first = idNumber(people[0]);
     await bolt.flag(first, { severity: "CRITICAL" });

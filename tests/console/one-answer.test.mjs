@@ -93,8 +93,15 @@ test("the page, the letter, the lists, the files and the log then agree", async 
   const loan = rows(await download(page)).find((it) => it.loan === "L-1");
   assert.deepEqual([loan.apply, loan.result, loan.worst_measure], ["REVIEW", "LOCK", "LOCK"]);
 
-  const customers = rows({ text: await acme.cli(["export", "customers", "--by", "li", "--why", "test", "--format", "jsonl"]) });
+  const customers = rows({ text: await acme.cli(["export", "decisions", "--customers", "--by", "li", "--why", "test", "--format", "jsonl"]) });
   assert.deepEqual(customers.map((it) => [it.apply, it.result]), [["REVIEW", "LOCK"], ["LOCK", "LOCK"]]);
+
+  const who = ["--customer", "C-1"];
+  const explain = ["explain", ...who, "--purpose", "access", "--consent", "R-1"];
+  assert.match(await acme.cli(explain), /^result +LOCK/m);
+  assert.match(await acme.cli([...explain, "--lang", "en"]), /^LOCK here.*without it: REVIEW/);
+  const exempt = ["review", "exempt", ...who, "--greatest", "REVIEW", "--until", "9d", "--by", "li", "--why", "test"];
+  assert.match(await acme.cli(exempt), /REVIEW applies.*the borrower meets LOCK/s);
 
   const file = join(acme.directory, "person.html");
   await acme.cli(["report", "person", "--customer", "C-1", "--purpose", "access", "--consent", "R-1", "--out", file]);
@@ -102,7 +109,9 @@ test("the page, the letter, the lists, the files and the log then agree", async 
   assert.match(printed, /Enforced here.{0,200}Locked.{0,200}Without it: Ask for proof/s);
 
   await page.goto("/audit/lookups");
-  const answers = await page.locator("tbody tr", { hasText: /\bli\b/ }).locator(".pill").allInnerTexts();
+  await page.getByLabel("Account").fill("li");
+  await press(page, "Filter");
+  const answers = await page.locator("tbody .pill").allInnerTexts();
   assert.deepEqual([...new Set(answers)], ["Locked"]);
 
   await chooseLanguage(page, "zh");

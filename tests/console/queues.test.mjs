@@ -183,9 +183,9 @@ test("a dispute is opened at one member and answered at another", async (t) => {
   });
   await follow(answerer.locator("table.queue tbody th a"));
   assert.match(await answerer.locator("#decision").innerText(), /B-200.*It has been repaid/s);
-  // A rejection restores the measure after the notice delay, and nothing has been corrected yet.
+  // A rejection restores the shared measure, and nothing has been corrected yet.
   const rejection = await answerer.locator("label:has(input[value=REJECTED])").innerText();
-  assert.match(rejection, /Here: Ask for proof → Reduced limit.*notice period/s);
+  assert.match(rejection, /Here, unchanged: Locked.*Consortium: Ask for proof → Reduced limit/s);
   assert.ok(await answerer.locator("input[value=CORRECTED]").isDisabled());
   await submitAction(answerer, "UPHELD", "The payment was booked late");
   assert.deepEqual(await rows(answerer), []);

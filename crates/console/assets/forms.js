@@ -37,7 +37,7 @@ function restore() {
 
   if (document.querySelector(".problem")) {
     sessionStorage.setItem(KEY, JSON.stringify({ ...typed, isWanted: true }));
-  } else if (typed.path === location.pathname && (typed.isWanted || document.querySelector("[data-refused]"))) {
+  } else if (document.querySelector("[data-refused]") || (typed.isWanted && typed.path === location.pathname)) {
     for (const [name, control] of controls()) {
       const value = typed.values[name];
       if (typeof value === "boolean") control.checked = value;

@@ -173,7 +173,7 @@ impl Staff {
             country,
             is_node_reachable: true,
             path: path.map(ToString::to_string),
-            form_path: page_of(request).filter(|_| !is_get),
+            form_path: if is_get { None } else { page_of(request) },
             status_interval: app.sessions.status_interval(),
             member_names: caller.member_names,
         })

@@ -1,5 +1,9 @@
 //! What the build script made of `proto/`. The comments on its items are those of the proto files.
 #![allow(missing_docs, clippy::pedantic, unreachable_pub)]
+#![allow(
+    clippy::large_enum_variant,
+    reason = "a box would change the public types"
+)]
 
 /// The platform's and the operator's API.
 pub mod v1 {

@@ -50,7 +50,7 @@ export async function press(page, name) {
 /** Fills in fields by their names. */
 export async function fill(page, fields) {
   for (const [name, value] of Object.entries(fields)) {
-    const field = page.locator(`main [name=${name}]`);
+    const field = page.locator(`main [name=${name}]:not([type=hidden])`);
     await ((await page.locator(`select[name=${name}]`).count()) ? field.selectOption(value) : field.fill(value));
   }
 }

@@ -114,6 +114,10 @@ impl DatedState {
 
 /// Everything that the reports on one loan add up to.
 #[derive(Clone, PartialEq, Eq, Message)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the fields are the stored format"
+)]
 pub struct LoanRow {
     /// The random id of the content key that seals the row in backups, 32 bytes.
     #[prost(bytes = "vec", tag = "1")]

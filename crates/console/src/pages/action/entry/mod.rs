@@ -205,7 +205,8 @@ fn fingerprint(value: &impl Hash) -> String {
 
 impl Refusal {
     fn awaits_approval() -> Self {
-        let (first, next) = (msg!(ui_waiting_closed), msg!(ui_waiting_closed_advice));
+        let first = msg!(ui_waiting_closed);
+        let next = msg!(ui_waiting_closed_advice);
         Self::Form(msg!(ui_sentences, first, next))
     }
 }

@@ -162,7 +162,7 @@ impl Planner<'_> {
         if !is_routine || says_more || follows_loss || is_simulated || self.reader.is_trustee() {
             return false;
         }
-        if row.absence().is_some() {
+        if row.absence().is_some() || row.is_listed {
             return false;
         }
 

@@ -29,7 +29,12 @@ impl Planner<'_> {
             subject,
         };
 
-        if self.settings.placeholders.contains(&source) && !self.is_only_owner(&covered)? {
+        let is_on_placeholder = if holder.is_empty() {
+            self.settings.placeholders.contains(&source)
+        } else {
+            holder.is_subset(&self.settings.placeholders)
+        };
+        if is_on_placeholder && !self.is_only_owner(&covered)? {
             let own = self.new.row.subjects().collect();
             self.replace_copies(kind, act.audit, &own, None)?;
             self.planned

@@ -275,6 +275,9 @@ impl Torture {
         }
         self.rig.consortium.agreed().await;
         for (lender, name) in &names {
+            // In a table, a key lacks the bytes that it shares with the previous one, and compression
+            // may take those at either end.
+            let name = &name[4..name.len() - 4];
             eventually("a lender keeps its own check and entry", async || {
                 stores(lender, name)
                     .then_some(())

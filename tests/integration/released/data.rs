@@ -167,11 +167,47 @@ fn without_unreported_loans(mut answers: Value) -> Value {
     answers
 }
 
+/// The data of 6e89e7c has a flag on this placeholder. The consortium's decision on it stays, but each node
+/// lifts its own.
+const PLACEHOLDER: &str = "4b5380acc30d4549df068e02d8f9875e8148f23c5ee564ee4e32aa971a95a52d";
+
+/// Whether a field follows from a node's own decision on [`PLACEHOLDER`].
+fn is_lifted(expected: &Value, path: &str) -> bool {
+    let Some((parent, field)) = path.rsplit_once('/') else {
+        return false;
+    };
+    let is_decision = expected
+        .pointer(parent)
+        .is_some_and(|it| it["subject"] == PLACEHOLDER);
+    (is_decision && ["own", "apply", "apply_until"].contains(&field))
+        || path == format!("/explain --tag {PLACEHOLDER}/borrower")
+}
+
+/// Expects the journal's entries about lifting that decision.
+fn expect_lifting(expected: &mut Value, answers: &Value) {
+    let (Some(Value::Array(recorded)), Some(journal)) =
+        (expected.get_mut("journal"), answers["journal"].as_array())
+    else {
+        return;
+    };
+    let added = journal.get(recorded.len()..).unwrap_or_default();
+    let is_lifting =
+        |it: &Value| it["detail"]["subject"] == PLACEHOLDER && it["detail"]["to"] == "NONE";
+    if added.is_empty() || !added.iter().all(is_lifting) {
+        return;
+    }
+    recorded.extend_from_slice(added);
+    for field in ["cursor", "journal"] {
+        expected["status"][field] = answers["status"][field].clone();
+    }
+}
+
 /// Asserts that nothing is missing or changed in the answers, but what `may_differ` names.
 fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> bool) {
-    let [expected, answers] = [expected, answers]
+    let [mut expected, answers] = [expected, answers]
         .map(|all| without_peer_reasons(serde_json::to_value(all).expect("JSON")))
         .map(without_unreported_loans);
+    expect_lifting(&mut expected, &answers);
     // Older recorded answers date a reason by its latest renewal, today's by the first report.
     let is_corrected = |path: &str| {
         let time = |all: &Value| {
@@ -192,8 +228,18 @@ fn compare(expected: &Answers, answers: &Answers, may_differ: &dyn Fn(&str) -> b
     // A node without `[brake]` gets the default one.
     let had_no_brake =
         |path: &str| path == "/status/brake" && expected["status"]["brake"].is_null();
+    // Older recorded answers lack the lender's own measure until a blocked loan's next report.
+    let lacked_own_measure = |path: &str| {
+        path.ends_with("/borrower/reported_measure")
+            && expected.pointer(path).is_none_or(Value::is_null)
+    };
     let found = differences(&expected, &answers, &|path| {
-        may_differ(path) || is_corrected(path) || was_too_low(path) || had_no_brake(path)
+        may_differ(path)
+            || is_corrected(path)
+            || was_too_low(path)
+            || had_no_brake(path)
+            || lacked_own_measure(path)
+            || is_lifted(&expected, path)
     });
     let first = found
         .iter()

@@ -408,6 +408,11 @@ build_forward() (
     fi
 )
 
+# Builds the program, unless INTERLOCK names another than the development build.
+build_unless_given() {
+    if [ "$INTERLOCK" = "$CARGO_TARGET_DIR/debug/interlock" ]; then build; else need_program; fi
+}
+
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.
 build() {
     local targets=("${release_packages[@]}") binary

@@ -13,10 +13,10 @@ use crate::cascade::tally::ONE_MICRO;
 /// What is said already.
 #[derive(Default)]
 struct UsedTimes {
-    /// When each statement is.
-    times: BTreeMap<StatementId, Time>,
     /// What each platform said last.
     last: BTreeMap<u32, Time>,
+    /// When something was last said about each borrower.
+    last_about: BTreeMap<u32, Time>,
     /// Recalls name no borrower: one stands for all. By platform, rule version and time in the plan.
     recalls: BTreeMap<(u32, Option<String>, Time), Time>,
 }
@@ -78,31 +78,21 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
 }
 
 impl UsedTimes {
-    /// The first time at which a platform can say this: after what it said before, and after whatever it
-    /// speaks of.
+    /// The first time at which a platform can say this: after what it said before, and after all that was
+    /// said about the borrower. Nodes decide on each record by itself, even if the next has the same time.
     fn next(&mut self, borrower: u32, act: &Act) -> Time {
-        let named = named(borrower, &act.placed.statement);
-        let named = named.iter().filter_map(|id| self.times.get(id)).max();
-        let before = self.last.get(&act.platform).max(named);
+        let before = self
+            .last
+            .get(&act.platform)
+            .max(self.last_about.get(&borrower));
         let at = act
             .placed
             .position
             .time
             .max(before.map_or(Time::MIN, |at| at.plus(ONE_MICRO)));
         self.last.insert(act.platform, at);
-        self.times.insert(act.placed.id, at);
+        self.last_about.insert(borrower, at);
         at
-    }
-}
-
-/// The statements that a statement names.
-fn named(borrower: u32, statement: &Statement) -> Vec<StatementId> {
-    match statement {
-        Statement::Flag(flag) => flag.derived_from.clone(),
-        Statement::Withdraw(withdraw) => vec![withdraw.statement],
-        Statement::Dispute(dispute) => vec![dispute.flag],
-        Statement::Resolve(resolve) => vec![resolve.flag],
-        other => released(borrower, other).into_iter().collect(),
     }
 }
 

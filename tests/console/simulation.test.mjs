@@ -51,3 +51,16 @@ for (const language of LANGUAGES) {
     await checkAllWidths(page);
   });
 }
+
+for (const language of LANGUAGES) {
+  test(`the report draws a circle that outlasts its mistake, and the locks by generation (${language})`, async (t) => {
+    const page = await openReport(t, ["collective-lock", "--reps", "2", "--lang", language]);
+    const panels = page.locator(".circle svg");
+    assert.equal(await panels.count(), 3);
+    const box = (selector) => panels.nth(1).locator(selector).last().boundingBox();
+    const [retracted, lock, arrears] = [await box(".retracted"), await box(".LOCK"), await box(".arrears")];
+    assert.ok(arrears.x < retracted.x && lock.x + lock.width > retracted.x + retracted.width);
+    assert.equal(await page.locator(".generations rect").count(), 9);
+    await checkAllWidths(page);
+  });
+}

@@ -5,38 +5,55 @@ use interlock_record::{Measure, Reason};
 use interlock_report::gain::{Figure, Report, grouped, marked};
 use interlock_sim::cascade::{Scenario, Topic};
 
-use crate::Outcome;
-use crate::assumptions::main_assumptions;
+use crate::assumptions::{main_assumptions, percent};
 use crate::figure::number;
 use crate::samples::LOCKED_ELSEWHERE;
 use crate::story::span;
-use crate::tables::{comparison, details, money, most_severe, sensitivity};
+use crate::tables::{comparison, details, most_severe, sensitivity};
+use crate::{Outcome, net};
 
 /// The report on these outcomes of one scenario, with only its main assumptions.
 ///
 /// # Panics
 /// If there are no outcomes.
 pub fn answer(outcomes: &[Outcome]) -> Report {
+    let mut report = headline(outcomes);
+    report.answer.extend(outcomes.iter().map(result));
+    report.details.push(comparison(outcomes));
+    report.details.extend(sensitivity(outcomes));
+    report.details.push(details(outcomes));
+    report.assumptions = main_assumptions(outcomes);
+    report
+}
+
+/// The beginning of the [`answer`], which fits on one screen: what is simulated, and the net.
+///
+/// # Panics
+/// If there are no outcomes.
+pub fn headline(outcomes: &[Outcome]) -> Report {
     let first = &outcomes[0];
-    let varied = sensitivity(outcomes);
+    let scenario = &first.scenario;
+    let mut warnings = match first.runs {
+        1 => vec![msg!(sim_one_run)],
+        runs @ 2..=4 => vec![msg!(sim_few_runs, runs)],
+        _ => Vec::new(),
+    };
+    if scenario.effects.is_none() && scenario.topic() == Topic::Locks {
+        warnings.push(msg!(sim_only_spread));
+    }
+
+    let verdicts = outcomes.iter().filter_map(net::verdict);
+    let verdicts = Message::list(verdicts, msg!(sim_between_sentences));
     Report {
         facts: Vec::new(),
-        warnings: match first.runs {
-            1 => vec![msg!(sim_one_run)],
-            runs @ 2..=4 => vec![msg!(sim_few_runs, runs)],
-            _ => Vec::new(),
-        },
-        answer: [introduction(first)]
-            .into_iter()
-            .chain(outcomes.iter().map(result))
-            .collect(),
-        comparison: comparison(outcomes),
-        details: money(outcomes)
-            .into_iter()
-            .chain(varied)
-            .chain([details(outcomes)])
-            .collect(),
-        assumptions: main_assumptions(outcomes),
+        warnings,
+        answer: vec![
+            introduction(first),
+            verdicts.unwrap_or_else(|| msg!(sim_no_net)),
+        ],
+        comparison: net::table(outcomes),
+        details: Vec::new(),
+        assumptions: Vec::new(),
     }
 }
 
@@ -102,6 +119,8 @@ fn introduction(outcome: &Outcome) -> Message {
             attempts = marked_number(outcome, "bad_attempts")
         )
     });
+    let dependent = scenario.cut_off.as_ref();
+    let dependent = dependent.map(|it| msg!(sim_dependent, share = percent(it.defaults_ppm)));
     let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
 
     let parts = [
@@ -110,6 +129,7 @@ fn introduction(outcome: &Outcome) -> Message {
         changed,
         overlaid,
         attempts,
+        dependent,
         averaged,
     ];
     joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
@@ -118,10 +138,7 @@ fn introduction(outcome: &Outcome) -> Message {
 fn result(outcome: &Outcome) -> Message {
     let scenario = &outcome.scenario;
     let reach = outcome.scenario.reach();
-    let policy = outcome
-        .policy
-        .as_ref()
-        .map_or_else(|| msg!(sim_own_policy), Message::verbatim);
+    let policy = outcome.name();
     let watch = msg!(measure, measure = scenario.watch);
 
     let effect = match scenario.topic() {

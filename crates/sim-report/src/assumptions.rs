@@ -6,11 +6,11 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{Reason, Span};
 use interlock_report::gain::{Figure, grouped};
 use interlock_rules::policy::{Confirm, Policy};
-use interlock_sim::cascade::Scenario;
 use interlock_sim::cascade::scenario::{
-    Applicants, Cause, DrawsAt, EchoOrigin, Follows, Lenders, Numbers, Observers, PPM, Receipts,
-    Releases, Repayment, Sizes, Spread, Stage,
+    Applicants, Cause, CutOff, DrawsAt, EchoOrigin, Follows, Lenders, Numbers, Observers, PPM,
+    Receipts, Releases, Repayment, Sizes, Spread, Stage,
 };
+use interlock_sim::cascade::{Scenario, Topic};
 
 use crate::Outcome;
 use crate::answer::joined;
@@ -32,6 +32,12 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         Lenders::Given(_) => Some(msg!(sim_assumed_lenders_given)),
     });
     all.extend(causes(scenario).map(|it| cause(it, scenario)));
+    if let Some(cut_off) = &scenario.cut_off
+        && scenario.topic() == Topic::Locks
+    {
+        let reports = [msg!(sim_assumed_arrears), flags(&cut_off.arrears, scenario)];
+        all.push(sentences(reports.map(Some)));
+    }
     all.extend(scenario.applicants.iter().map(|group| {
         let people = msg!(
             sim_people,
@@ -120,15 +126,35 @@ pub(crate) fn main_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         .map(|it| Message::verbatim(percent(it)));
     let shares = Message::list(shares, msg!(separator_items));
     main.extend(shares.map(|shares| msg!(sim_assumed_erring_together, shares)));
-    if let Some(cut_off) = scenario.cut_off {
-        let after = span(cut_off.after);
-        let share = percent(cut_off.defaults_ppm);
-        let amount = numbers(cut_off.amount);
-        main.push(msg!(sim_assumed_cut_off, after, share, amount));
-    }
+    main.extend(scenario.cut_off.as_ref().map(|it| dependence(it, scenario)));
 
     main.extend(review(outcomes));
     main
+}
+
+/// When the borrowers who depend on credit fall behind, and how that ends.
+fn dependence(cut_off: &CutOff, scenario: &Scenario) -> Message {
+    let share = percent(cut_off.defaults_ppm);
+    let falling_behind = match scenario.topic() {
+        Topic::Loans => msg!(sim_assumed_dependent_applicants, share),
+        Topic::Locks => {
+            let needs = [cut_off.needs_ppm.least, cut_off.needs_ppm.most];
+            msg!(
+                sim_assumed_dependent,
+                share,
+                needs = range(needs.map(|it| Message::verbatim(percent(it)))),
+                after = span(cut_off.after),
+                catches_up = span(cut_off.catches_up),
+            )
+        }
+    };
+    let recovery = msg!(
+        sim_assumed_recovery,
+        share = percent(cut_off.recovers_ppm),
+        after = spread(cut_off.recovers_after),
+        amount = numbers(cut_off.amount),
+    );
+    sentences([falling_behind, recovery].map(Some))
 }
 
 fn causes(scenario: &Scenario) -> impl Iterator<Item = &Cause> {

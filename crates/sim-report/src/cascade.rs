@@ -74,7 +74,7 @@ impl Cascade {
         let traces = traces.collect::<Result<Vec<_>, _>>()?;
         let scenario = &outcomes[0].scenario;
 
-        let mut steps = steps(scenario, &traces);
+        let mut steps = steps(scenario, &traces, arrears_events(outcomes, &traces));
         let mut notes = vec![msg!(sim_cascade_choice, borrower)];
         if steps.len() > MAX_STEPS {
             let last = steps.len() - 1;
@@ -143,8 +143,47 @@ impl Cascade {
     }
 }
 
-/// The borrower's events, which are the same under every policy, and the waves of measures between them.
-fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
+/// When the borrower falls behind, reaches a further stage, and catches up. That depends on the policy, so
+/// an event names those under which it occurs, unless it occurs under all.
+fn arrears_events(outcomes: &[Outcome], traces: &[Trace]) -> Vec<(Time, Message)> {
+    let mut found: Vec<((Time, Message), Vec<Message>)> = Vec::new();
+    for (outcome, trace) in outcomes.iter().zip(traces) {
+        let mut events = Vec::new();
+        for arrears in &trace.plan.arrears {
+            events.push((arrears.from, msg!(sim_event_falls_behind)));
+            let until = arrears.until.filter(|at| *at <= outcome.scenario.end());
+            events.extend(until.map(|at| (at, msg!(sim_event_catches_up))));
+        }
+        let mut reported = None;
+        for act in trace.plan.acts.iter().filter(|act| act.is_caused) {
+            if let Statement::Flag(flag) = &act.placed.statement
+                && reported.replace(flag.severity) != Some(flag.severity)
+            {
+                let severity = msg!(severity, severity = flag.severity);
+                events.push((act.placed.position.time, msg!(sim_event_arrears, severity)));
+            }
+        }
+
+        for event in events {
+            match found.iter_mut().find(|(known, _)| *known == event) {
+                Some((_, policies)) => policies.push(outcome.title()),
+                None => found.push((event, vec![outcome.title()])),
+            }
+        }
+    }
+
+    let named = |((at, event), policies): ((Time, Message), Vec<Message>)| {
+        if policies.len() == outcomes.len() {
+            return (at, event);
+        }
+        let label = joined(policies, msg!(separator_comma));
+        (at, msg!(gain_labelled, label, value = event))
+    };
+    found.into_iter().map(named).collect()
+}
+
+/// The events that are the same under every policy, those in `arrears`, and the waves of measures between them.
+fn steps(scenario: &Scenario, traces: &[Trace], arrears: Vec<(Time, Message)>) -> Vec<Step> {
     let acts = &traces[0].plan.acts;
     let is_flag = |id| {
         acts.iter()
@@ -153,14 +192,16 @@ fn steps(scenario: &Scenario, traces: &[Trace]) -> Vec<Step> {
     let is_repayment = |act: &Act| matches!(&act.placed.statement, Statement::Withdraw(it) if !is_flag(it.statement));
     let mut events: Vec<(Time, Option<Message>)> = acts
         .iter()
-        .filter(|act| !is_repayment(act))
+        .filter(|act| !act.is_caused && !is_repayment(act))
         .filter_map(|act| {
             Some((
                 act.placed.position.time,
                 Some(event(scenario, act.platform, &act.placed.statement)?),
             ))
         })
+        .chain(arrears.into_iter().map(|(at, event)| (at, Some(event))))
         .collect();
+    events.sort_by_key(|(at, _)| *at);
 
     let times: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
     let changes = traces
@@ -239,7 +280,7 @@ fn is_flagging(trace: &Trace, platform: u32, at: Time) -> bool {
 }
 
 /// Those that publish something about the borrower, and as many others as fit.
-fn drawn_platforms(trace: &Trace) -> Vec<u32> {
+pub(crate) fn drawn_platforms(trace: &Trace) -> Vec<u32> {
     let mut drawn = BTreeSet::new();
     let all = (0..).take(trace.applied.len());
     for platform in trace.plan.acts.iter().map(|act| act.platform).chain(all) {

@@ -66,7 +66,7 @@ impl FigureMean {
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
-    reason = "no figure is negative or huge"
+    reason = "callers handle the sign, and no figure is huge"
 )]
 pub(crate) fn whole(value: f64) -> u64 {
     value.round() as u64
@@ -74,7 +74,9 @@ pub(crate) fn whole(value: f64) -> u64 {
 
 /// A count or its mean, with decimals if it is small.
 pub(crate) fn number(value: f64) -> String {
-    if value < 10.0 && value.fract() != 0.0 {
+    if value < 0.0 {
+        format!("-{}", number(-value))
+    } else if value < 10.0 && value.fract() != 0.0 {
         // A rare event keeps its first significant digit.
         let decimals = (1..9)
             .find(|it| value * 10_f64.powi(*it) >= 1.0)

@@ -6,13 +6,15 @@ use interlock_record::Measure;
 use interlock_report::chart::{Axis, Figures, Plot, Series};
 use interlock_report::gain::{Figure, Report, Table, grouped};
 use interlock_sim::cascade::RunError;
+use interlock_sim::cascade::scenario::MAX_COMPARED;
 
 use crate::cascade::Cascade;
+use crate::circle::Circle;
 use crate::figure::whole;
 use crate::samples::FigureSamples;
 use crate::{Outcome, all_assumptions, answer, policies};
 
-const COLOURS: [&str; 8] = [
+const COLOURS: [&str; MAX_COMPARED] = [
     "#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328",
 ];
 const ALONE_COLOUR: &str = "#a8b1ba";
@@ -83,6 +85,11 @@ pub fn html(
         }
     }
 
+    let mistakes = outcomes.iter().filter_map(|it| it.examples[1]);
+    let circle = mistakes.filter(|it| it.is_circle()).max();
+    let circle = circle.map(|it| Circle::of(outcomes, (inputs.seed, it.borrower()), language));
+    let circle = circle.transpose()?.map_or_default(|it| it.to_string());
+
     let rules = Table {
         heading: msg!(sim_policies),
         titles: outcomes.iter().map(Outcome::title).collect(),
@@ -102,18 +109,28 @@ pub fn html(
         policies_note: text(policies::note(outcomes)),
     };
 
-    let mut report = Report {
-        assumptions: all_assumptions(outcomes),
-        ..answer(outcomes)
-    };
-    report.warnings.insert(0, msg!(sim_caution));
-    report.comparison.notes.extend(meanings(language));
+    let mut beginning = answer(outcomes);
+    beginning.warnings.insert(0, msg!(sim_caution));
+    beginning.assumptions.clear();
+
+    // The circle comes before the long tables.
+    let mut tables = std::mem::take(&mut beginning.details);
+    let mut comparison = tables.remove(0);
+    comparison.notes.extend(meanings(language));
     if outcomes[0].varied.is_empty() {
-        report.comparison.notes.push(msg!(sim_note_sensitivity));
+        comparison.notes.push(msg!(sim_note_sensitivity));
     }
+    let rest = Report {
+        facts: Vec::new(),
+        warnings: Vec::new(),
+        answer: Vec::new(),
+        comparison,
+        details: tables,
+        assumptions: all_assumptions(outcomes),
+    };
 
     let body = Body {
-        report: report.body(language, &charts),
+        report: beginning.body(language, &circle) + &rest.body(language, &charts),
         file_heading: text(msg!(sim_scenario_file)),
         file: scenario.texts.first().map_or("", |(_, text)| text),
         repeat: text(msg!(sim_repeat)),

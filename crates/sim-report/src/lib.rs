@@ -8,16 +8,18 @@
 mod answer;
 mod assumptions;
 mod cascade;
+mod circle;
 mod figure;
 mod html;
+mod net;
 mod outcome;
 mod policies;
 mod samples;
 pub mod story;
 mod tables;
 
-pub use answer::answer;
+pub use answer::{answer, headline};
 pub use assumptions::all_assumptions;
 pub use html::{Inputs, html};
 pub use outcome::{Outcome, SimulationScope};
-pub use samples::{COMPARED, FigureMean, PairedRuns};
+pub use samples::{COMPARED, FigureMean, HEADLINE, NET, PairedRuns};

@@ -7,7 +7,7 @@ use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, sce
 use crate::samples::{FigureMean, FigureSamples, PairedRuns};
 
 /// The values that a sensitivity analysis tries, one at a time.
-const VARIED: [Assumption; 8] = [
+const VARIED: [Assumption; 10] = [
     Assumption::ProofStopsPpm(200_000),
     Assumption::ProofStopsPpm(500_000),
     Assumption::ProofStopsPpm(950_000),
@@ -16,6 +16,8 @@ const VARIED: [Assumption; 8] = [
     Assumption::TogetherPpm(0),
     Assumption::TogetherPpm(500_000),
     Assumption::TogetherPpm(1_000_000),
+    Assumption::DependentPpm(0),
+    Assumption::DependentPpm(500_000),
 ];
 
 /// What is simulated.
@@ -123,6 +125,13 @@ impl Outcome {
 
     pub(crate) fn mean_or_zero(&self, column: &str) -> f64 {
         self.mean(column).map_or(0.0, |it| it.value)
+    }
+
+    /// Its policy, in a sentence.
+    pub(crate) fn name(&self) -> Message {
+        self.policy
+            .as_ref()
+            .map_or_else(|| interlock_i18n::msg!(sim_own_policy), Message::verbatim)
     }
 
     /// The title of its column.

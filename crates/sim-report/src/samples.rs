@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_report::gain::Figure;
-use interlock_sim::cascade::{Column, Run, RunError, Runs, Scenario, Summary, column};
+use interlock_sim::cascade::{Column, GENERATIONS, Run, RunError, Runs, Scenario, Summary, column};
 
 /// The figures that are compared between acting alone and sharing.
 pub const COMPARED: [Figure; 6] = [
@@ -15,9 +15,21 @@ pub const COMPARED: [Figure; 6] = [
     Figure::InducedDefaults,
 ];
 
-// The columns that give the gain and its cost in money.
-pub(crate) const AMOUNT_PREVENTED: &str = "amount_prevented";
-pub(crate) const INDUCED_AMOUNT: &str = "induced_amount";
+const AMOUNT_PREVENTED: &str = "amount_prevented";
+/// The losses prevented, less those caused.
+pub const NET: &str = "net_amount";
+/// The columns with which every result begins: the losses prevented, the losses caused and the net, then
+/// the locks that wrongful ones caused in turn, and how long they outlasted the mistake.
+pub const HEADLINE: [&str; 5] = [
+    AMOUNT_PREVENTED,
+    "induced_amount",
+    NET,
+    "circle_locks",
+    "circle_outlasted_p50",
+];
+pub(crate) const FELL_BEHIND: &str = "induced_arrears";
+pub(crate) const BY_GENERATION: [&str; GENERATIONS] =
+    ["circle_locks_0", "circle_locks_1", "circle_locks_2"];
 /// The column that shows mistakes spreading, which they do most when lenders err together.
 pub(crate) const LOCKED_ELSEWHERE: &str = "persons_locked_elsewhere";
 
@@ -59,7 +71,7 @@ impl PairedRuns {
         let pairs = self.alone.values(name).zip(self.sharing.values(name));
         let differences = pairs.map(|(alone, sharing)| Some(sharing? - alone?));
         // Losses rest on everybody with money at risk, and other differences on the cases that differ.
-        let events = if sharing.is_percent() || name == AMOUNT_PREVENTED {
+        let events = if sharing.is_percent() || [AMOUNT_PREVENTED, NET].contains(&name) {
             sharing.events
         } else {
             sharing.events.abs_diff(alone.events)
@@ -77,11 +89,12 @@ impl FigureSamples {
     ) -> Result<Self, RunError> {
         let mut samples = Self::default();
         runs.run(scenario, |run| {
-            let names = COMPARED.into_iter().map(Figure::name).chain([
-                AMOUNT_PREVENTED,
-                INDUCED_AMOUNT,
-                LOCKED_ELSEWHERE,
-            ]);
+            let names = COMPARED
+                .into_iter()
+                .map(Figure::name)
+                .chain(HEADLINE)
+                .chain(BY_GENERATION)
+                .chain([FELL_BEHIND, LOCKED_ELSEWHERE]);
             samples.add(names.map(named), scenario, &run);
             after_run();
             Ok::<_, RunError>(())

@@ -2,14 +2,14 @@
 
 use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
-use interlock_report::gain::{FEW_EVENTS, Figure, Row, Table};
+use interlock_report::gain::{Figure, Row, Table};
 use interlock_sim::cascade::Topic;
 use interlock_sim::cascade::scenario::Assumption;
 
 use crate::answer::joined;
 use crate::assumptions::percent;
-use crate::samples::{AMOUNT_PREVENTED, FigureSamples, INDUCED_AMOUNT, LOCKED_ELSEWHERE};
-use crate::{COMPARED, FigureMean, Outcome, PairedRuns};
+use crate::samples::{BY_GENERATION, FigureSamples, LOCKED_ELSEWHERE};
+use crate::{COMPARED, FigureMean, NET, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     let rows = |outcome: &Outcome| {
@@ -17,34 +17,10 @@ pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
             .map(|figure| (figure.label(), cells(&outcome.stated, figure.name())))
             .into()
     };
-    let runs = outcomes[0].runs;
-    let mut notes = vec![msg!(gain_note_terms), msg!(sim_note_counts)];
-    notes.extend((runs > 1).then(|| msg!(sim_note_runs, runs)));
-    notes.push(msg!(gain_note_few_events, events = FEW_EVENTS));
     Table {
-        notes,
+        notes: vec![msg!(gain_note_terms), msg!(sim_note_counts)],
         ..by_policy(msg!(gain_comparison), outcomes, rows)
     }
-}
-
-/// The losses that measures prevent beside those that they cause, if the latter are modelled.
-pub(crate) fn money(outcomes: &[Outcome]) -> Option<Table> {
-    let rows = |outcome: &Outcome| {
-        vec![
-            (
-                Figure::LossPrevented.label(),
-                cells(&outcome.stated, AMOUNT_PREVENTED),
-            ),
-            (
-                msg!(sim_induced_amount),
-                cells(&outcome.stated, INDUCED_AMOUNT),
-            ),
-        ]
-    };
-    outcomes[0]
-        .scenario
-        .cut_off
-        .map(|_| by_policy(msg!(sim_money), outcomes, rows))
 }
 
 /// How the gain and the harm move with the assumptions, if these were varied.
@@ -66,8 +42,9 @@ pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
     };
     let shared =
         [Figure::LossPrevented, Figure::WrongfulMeasures].map(|it| (it.name(), it.label()));
-    let figures = shared
+    let figures = [(NET, msg!(sim_net))]
         .into_iter()
+        .chain(shared)
         .chain([(LOCKED_ELSEWHERE, msg!(sim_locked_elsewhere))]);
     let is_shown =
         |column: &str| !first.varied.is_empty() && first.stated.sharing.is_modelled(column);
@@ -190,21 +167,27 @@ fn locks(outcomes: &[Outcome]) -> Vec<Row> {
         row(msg!(sim_lifted_after), &["lifted_p50"]),
         row(msg!(sim_never_lifted), &["persons_never_lifted"]),
     ]);
+    rows.extend(unless_zero(msg!(sim_circle_generations), &BY_GENERATION));
+    rows.extend(unless_zero(
+        msg!(sim_circle_still_locked),
+        &["circle_still_locked"],
+    ));
     rows
 }
 
 /// A row with a cell per policy, in which slashes separate the figures.
 fn row(label: Message, outcomes: &[Outcome], columns: &[&str]) -> Row {
-    let cell = |outcome: &Outcome| {
-        let samples = &outcome.stated.sharing;
-        let parts = columns.iter().map(|it| {
-            samples
-                .mean(it)
-                .map_or_else(|| absent(samples, it), FigureMean::cell)
-        });
+    let cells = |outcome: &Outcome| {
+        let parts = columns.iter().map(|it| cell(&outcome.stated.sharing, it));
         joined(parts, Message::verbatim(" / "))
     };
-    (label, outcomes.iter().map(cell).collect())
+    (label, outcomes.iter().map(cells).collect())
+}
+
+/// A column's mean, or why it has none.
+pub(crate) fn cell(samples: &FigureSamples, column: &str) -> Message {
+    let mean = samples.mean(column);
+    mean.map_or_else(|| absent(samples, column), FigureMean::cell)
 }
 
 /// A table for [`cells`]. With several policies, each heads its own rows.
@@ -253,5 +236,6 @@ fn label(assumption: Assumption) -> Message {
             msg!(sim_varied_noticing, factor)
         }
         Assumption::TogetherPpm(ppm) => msg!(sim_varied_together, share = percent(ppm)),
+        Assumption::DependentPpm(ppm) => msg!(sim_varied_dependent, share = percent(ppm)),
     }
 }

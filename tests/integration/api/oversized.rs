@@ -167,15 +167,15 @@ fn oversized_files_are_refused_under_a_memory_cap() {
         ("policy eval --policy small --evidence large", FILE_LIMIT),
         ("sim run ./large --out out", DOCUMENT_LIMIT),
         (
-            "sim run collective-lock --out out --policy ./large",
+            "sim run deserved-locks --out out --policy ./large",
             POLICY_LIMIT,
         ),
         (
-            "sim run collective-lock --out out --set policy=large",
+            "sim run deserved-locks --out out --set policy=large",
             POLICY_LIMIT,
         ),
         (
-            "sim run collective-lock --out out --set 'platforms.follows={graph=\"file\",file=\"large\"}'",
+            "sim run deserved-locks --out out --set 'platforms.follows={graph=\"file\",file=\"large\"}'",
             "at most 536870912 bytes",
         ),
         (

@@ -30,6 +30,18 @@ fn a_fault_with_copies_held_records_and_a_recall() {
 }
 
 #[test]
+fn the_arrears_that_a_mistake_causes() {
+    let statements = |share: &str| {
+        let settings = [
+            "borrowers.count=40",
+            &format!("cut_off.defaults_ppm={share}"),
+        ];
+        count(&played("collective-lock", "3", &settings), "statements")
+    };
+    assert!(statements("1000000") > statements("0"));
+}
+
+#[test]
 fn members_that_count_each_others_receipts() {
     let report = played("herding", "5", &["borrowers.count=200"]);
     // The flags of a few persons, and what everybody did about them.

@@ -119,7 +119,7 @@ fn a_terminal_gets_an_answer_that_fits_or_every_figure_in_plain_words() {
     let no_losses = [
         "sim",
         "run",
-        "collective-lock",
+        "deserved-locks",
         "--set",
         "borrowers.count=100",
         "--all",

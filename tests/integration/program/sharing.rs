@@ -53,7 +53,7 @@ points = 10
 "#;
 
 /// Two policies in a scenario without `[effects]`. The first refuses more honest applicants.
-const REFUSALS: &str = "sweep collective-lock --frontier --out sweep \
+const REFUSALS: &str = "sweep deserved-locks --frontier --out sweep \
     --set policy.measure.REDUCE_LIMIT.rule.0.points=1,500 \
     --set policy.measure.REDUCE_LIMIT.rule.0.issuers=1 \
     --set review.confirms_true_ppm=500000 \
@@ -188,18 +188,82 @@ fn the_report_marks_few_events_and_lists_exact_assumptions() {
 }
 
 #[test]
-fn the_defaults_that_measures_cause_stand_beside_the_money_saved() {
-    // Both lenders freeze all ten borrowers, who would have recovered on day 8.
-    let ended = Workspace::new().sim(
-        "run small.toml --lang en --set cause.0.seers=lenders \
-         --set cause.0.cured={share_ppm=1000000,after='8d',kind='REPAID'} \
-         --set cut_off={after='1d',defaults_ppm=1000000,amount=7}",
-    );
-    let rows = "Loss prevented 1,000 1,000 0 Defaults caused 70 70 0 †";
+fn sharing_is_called_a_gain_only_if_the_whole_interval_of_the_net_is_above_zero() {
+    // The victims would have paid. A freeze at one lender leaves them enough credit, and one at both does not.
+    let workspace = Workspace::new();
+    workspace.write("policy.toml", &POLICY.replace("REVIEW", "FREEZE"));
+    let run = |amount: &str, reps: u32| {
+        let ended = workspace.sim(&format!(
+            "run small.toml --lang en --reps {reps} \
+             --set cause.0.cured={{share_ppm=1000000,after='8d',kind='REPAID'}} \
+             --set cut_off={{after='1d',defaults_ppm=1000000,needs_ppm=500000,recovers_ppm=0,amount={amount}}}"
+        ));
+        one_line(ended.ended(0))
+    };
+
+    // Sharing prevents about 500 more, and causes ten defaults.
+    for (amount, reps, verdict) in [
+        ("7", 20, "is a net gain"),
+        ("50", 20, "may or may not pay"),
+        ("200", 20, "is a net loss"),
+        ("7", 1, "may be chance"),
+    ] {
+        let text = run(amount, reps);
+        assert_contains(&text, &[verdict]);
+        assert_eq!(
+            text.contains("net gain"),
+            verdict == "is a net gain",
+            "{text}"
+        );
+    }
     assert_contains(
-        &one_line(ended.ended(0)),
-        &[rows, "With only 3 runs", "averages per run"],
+        &run("200", 3),
+        &["Losses caused 0 † 2,000 Net", "-1,000", "With only 3 runs"],
     );
+}
+
+#[test]
+fn a_sweep_leads_with_the_net_and_weighs_it() {
+    let workspace = Workspace::new();
+    let sweep = "sweep collective-lock --reps 3 --frontier --out sweep --set cut_off.defaults_ppm=1000000 \
+        --set policy=one-word.toml,cautious.toml";
+    let text = one_line(workspace.sim(sweep).ended(0));
+    assert!(
+        text.starts_with("point prevented caused net over alone locks outlasted"),
+        "{text}"
+    );
+    assert_contains(
+        &text,
+        &["highest mean net is at cut_off.defaults_ppm=1000000 policy=cautious.toml"],
+    );
+
+    let point = workspace.json(sweep).remove(0);
+    assert_eq!(point["contained_column"], "net_amount");
+    let mean =
+        |name: &str, side: &str| point["gain"][name][side]["value"].as_f64().expect("a mean");
+    let net = mean("amount_prevented", "sharing") - mean("induced_amount", "sharing");
+    assert!(
+        net < 0.0 && (net - mean("net_amount", "sharing")).abs() < 1e-6,
+        "{point}"
+    );
+    assert!((net - mean("net_amount", "alone") - mean("net_amount", "difference")).abs() < 1e-6);
+    workspace.sim("plot sweep").ended(0);
+    assert_contains(
+        &workspace.read("sweep/frontier.svg"),
+        &["net_amount", "\n-"],
+    );
+}
+
+#[test]
+fn a_scenario_compares_its_policies_unless_one_is_given() {
+    let workspace = Workspace::new();
+    let policies = |more: &str| -> Vec<Value> {
+        let reports = workspace.json(&format!("run collective-lock --reps 1 {more}"));
+        reports.iter().map(|it| it["policy"].clone()).collect()
+    };
+    assert_eq!(policies(""), ["one-word", "cautious"]);
+    assert_eq!(policies("--policy fast"), ["fast"]);
+    assert_eq!(policies("--set policy=one-word.toml"), [Value::Null]);
 }
 
 #[test]
@@ -225,7 +289,7 @@ fn a_scenario_without_effects_states_its_simplifications_and_its_gain() {
 
     let arrears = workspace.on_terminal("run industry --set borrowers.count=50");
     assert_contains(&arrears, &["reported once"]);
-    let no_losses = workspace.on_terminal("run collective-lock --set borrowers.count=50");
+    let no_losses = workspace.on_terminal("run deserved-locks --set borrowers.count=50");
     assert_contains(&no_losses, &["Nobody causes a loss"]);
 }
 

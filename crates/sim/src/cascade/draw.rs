@@ -31,8 +31,10 @@ pub(super) enum Stream {
     Together = 11,
     /// How long a platform's repeated reports take to arrive.
     Reports = 12,
-    /// Whether a borrower who is cut off defaults, and on how much.
+    /// Whether a borrower depends on new credit, and how.
     CutOff = 13,
+    /// How one lender reports the arrears of such a borrower.
+    Arrears = 14,
 }
 
 /// The dice of one thing: of the stream, say, of borrower `one` and cause `two`.

@@ -155,9 +155,8 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
     let more = match &act.placed.statement {
         Statement::Flag(flag) => {
             let truth = act.flag;
-            let cause = truth.map_or("", |truth| {
-                &world.scenario.causes[truth.cause as usize].name
-            });
+            let cause = truth.and_then(|it| world.scenario.all_causes().nth(it.cause as usize));
+            let cause = cause.map_or("", |it| &it.name);
             let mistaken = truth.is_some_and(|truth| truth.rightness == Rightness::Mistaken);
             let derived = flag.derived_from.first().map(&ordinal);
             let mut more = format!(

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Measure, Span, Time};
+use interlock_record::{Measure, Time};
 
 use super::applications::Applicant;
+use super::circle::Dependent;
 use super::draw::{Stream, dice, happens};
 use super::enforcement::{Change, measure_after, measure_at};
 use super::lending::Course;
@@ -38,7 +39,7 @@ pub struct GainTally {
     /// Measures from `REDUCE_LIMIT` upwards that were undeserved when they were imposed on an account
     /// or an application, counted once for each person and lender.
     pub wrongful_measures: u64,
-    /// People who would have paid, but defaulted because they could get credit nowhere.
+    /// People who would have paid, but defaulted because restrictions left them short of credit.
     pub induced_defaults: u64,
     /// What those defaults cost. It is not part of `lost`.
     pub induced_amount: u64,
@@ -78,16 +79,14 @@ impl GainTally {
         }
         gain.count_undeserved(plan, &imposed);
 
-        let would_pay = !plan.defaults_anyway && loans.ring == 0;
-        if would_pay && let Some(cut_off) = world.scenario.cut_off {
-            let mut dice = dice(world.seed, Stream::CutOff, plan.borrower.into(), 0);
-            if happens(&mut dice, cut_off.defaults_ppm)
-                && (is_refused_everywhere(plan, stories)
-                    || is_cut_off(plan, stories, cut_off.after, end))
-            {
-                gain.induced_defaults = 1;
-                gain.induced_amount = cut_off.amount.draw(&mut dice);
-            }
+        // The debts of an applicant without accounts lie outside the scenario, so nobody reports them.
+        let is_refused = loans.ring == 0 && is_refused_everywhere(plan);
+        if (is_refused || plan.ends_in_default())
+            && let Some(dependent) = Dependent::of(world, plan.borrower)
+            && (plan.ends_in_default() || dependent.recovers_after.is_none())
+        {
+            gain.induced_defaults = 1;
+            gain.induced_amount = dependent.amount;
         }
         gain
     }
@@ -191,38 +190,8 @@ fn imposed_on_accounts(plan: &Plan, stories: &Stories, end: Time) -> Vec<(u32, C
     imposed
 }
 
-/// Whether none of the borrower's accounts paid anything for `duration` without a break, before `end`.
-fn is_cut_off(plan: &Plan, stories: &Stories, duration: Span, end: Time) -> bool {
-    let mut instants = BTreeSet::from([end]);
-    for (platform, opened) in plan.accounts() {
-        instants.insert(opened);
-        instants.extend(stories.done_by(platform).iter().map(|it| it.at));
-    }
-    let mut since = None::<Time>;
-    for &at in instants.range(..=end) {
-        if since.is_some_and(|since| since.plus(duration) <= at) {
-            return true;
-        }
-        let mildest = mildest_on_accounts(plan, stories, at);
-        since = (mildest >= Some(Measure::ZeroLimit)).then_some(since.unwrap_or(at));
-    }
-    false
-}
-
-/// Whether every lender asked refused the borrower, who then had no account to draw on either.
-fn is_refused_everywhere(plan: &Plan, stories: &Stories) -> bool {
-    let refused = plan
-        .answered
-        .iter()
-        .filter(|(_, course)| course.loans.is_empty());
-    refused
-        .filter_map(|(_, course)| course.answers.iter().map(|it| it.at).max())
-        .any(|at| mildest_on_accounts(plan, stories, at).is_none_or(|it| it >= Measure::ZeroLimit))
-}
-
-/// The mildest measure on the borrower's accounts, or `None` if there are none yet.
-fn mildest_on_accounts(plan: &Plan, stories: &Stories, at: Time) -> Option<Measure> {
-    let open = plan.accounts().filter(|(_, opened)| *opened <= at);
-    open.map(|(platform, _)| measure_at(stories.done_by(platform), at))
-        .min()
+/// Whether somebody without any account has applied, and got no loan.
+fn is_refused_everywhere(plan: &Plan) -> bool {
+    let mut courses = plan.answered.iter().map(|(_, course)| course);
+    plan.lenders.is_empty() && courses.any(|it| it.loans.is_empty() && !it.answers.is_empty())
 }

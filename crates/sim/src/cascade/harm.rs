@@ -41,10 +41,14 @@ pub struct Harm {
 /// A borrower to follow. The greater example shows more.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Example {
+    /// Whether a mistake made it fall behind, and the arrears brought further locks.
+    is_circle: bool,
     /// How many platforms locked or refused it.
     platforms: usize,
     /// Its most severe measure at a platform that had not flagged it.
     elsewhere: Measure,
+    /// In a circle, the credit that it needs, if it has several accounts. With less, the policy matters more.
+    needs_ppm: Option<Reverse<u64>>,
     /// Whether every lock was lifted in the end, after a retraction if it was a mistake.
     is_lifted: bool,
     borrower: Reverse<u32>,
@@ -54,6 +58,11 @@ impl Example {
     /// The borrower's number.
     pub const fn borrower(self) -> u32 {
         self.borrower.0
+    }
+
+    /// Whether a mistake made the borrower fall behind, and the arrears brought further locks.
+    pub const fn is_circle(self) -> bool {
+        self.is_circle
     }
 
     /// None if nothing happened that the borrower would notice.
@@ -135,16 +144,19 @@ impl Harm {
             }
         }
 
+        let is_circle = tally.circle.added_locks() > 0;
         let is_mistake = tally.persons_locked_true == 0
             && (tally.persons_flagged_mistaken > 0 || deserved < elsewhere);
         is_lifted &= tally.flags_taken_back == tally.flags_mistaken;
         let example = Example {
+            is_circle,
             platforms,
             elsewhere,
+            needs_ppm: (is_circle && plan.lenders.len() > 1).then_some(Reverse(plan.needs_ppm)),
             is_lifted,
             borrower: Reverse(plan.borrower),
         };
-        harm.examples[usize::from(is_mistake)] = example.if_restricted();
+        harm.examples[usize::from(is_mistake || is_circle)] = example.if_restricted();
         harm
     }
 
@@ -159,8 +171,10 @@ impl Harm {
             .unwrap_or(Measure::None);
         let platforms = course.answers.iter().filter(|it| it.offer == 0).count();
         let example = Example {
+            is_circle: false,
             platforms,
             elsewhere,
+            needs_ppm: None,
             is_lifted: false,
             borrower: Reverse(borrower),
         };

@@ -1,5 +1,5 @@
-//! What the breaker holds: a pass over all flags before anything is decided. Flags do not depend on
-//! decisions, so what is held is known beforehand.
+//! What the breaker holds: a pass over all flags before anything is decided. It leaves out the flags
+//! on arrears that decisions cause, so what is held is known beforehand.
 
 use interlock_record::{Span, Time};
 use interlock_rules::breaker::{Window, holds};

@@ -3,11 +3,14 @@
 //! platform did is evidence for the next.
 //!
 //! `scenario` is what is simulated, `plan` what is said whatever anybody decides, `live` and `feedback`
-//! what is decided, `enforcement` what platforms make of it, `tally`, `gain` and `row` what it came to.
+//! what is decided, `enforcement` what platforms make of it, `circle` the arrears that this causes, and
+//! `tally`, `gain` and `row` what it came to.
 //!
 //! In other scenarios people ask for money: `applications` is who asks whom, `lending` what lenders answer.
 
 mod applications;
+mod circle;
+mod circle_tally;
 mod crowd;
 mod draw;
 mod enforcement;
@@ -35,6 +38,7 @@ mod tally;
 mod trace;
 mod world;
 
+pub use circle_tally::{CircleTally, GENERATIONS};
 pub use draw::seed_of_run;
 pub use enforcement::Change;
 pub use events::{Log, MAX_LOGGED_LINES};
@@ -42,7 +46,7 @@ pub use feedback::{MAX_RECEIPTS_PER_PLATFORM, NoConvergence};
 pub use gain::GainTally;
 pub use harm::{Example, Harm};
 pub use loan_tally::{LoanTally, RegularTally};
-pub use plan::{Act, Draw, FlagTruth, Plan, Rightness, Truth, tag};
+pub use plan::{Act, Arrears, Draw, FlagTruth, Plan, Rightness, Truth, tag};
 pub use play::{Announced, Answer, Decided, Line, Play};
 pub use points::{Point, best, points};
 pub use row::{

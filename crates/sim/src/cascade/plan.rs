@@ -1,7 +1,7 @@
 //! What is said about a borrower whatever anybody decides: the plan of a scenario and a seed.
 //!
 //! Flags, withdrawals, recalls, cures, objections and answers do not depend on decisions; receipts
-//! do, and are no part of it. The same plan can be played through real nodes.
+//! do, and are no part of it. The arrears that decisions cause are added afterwards. The same plan can be played through real nodes.
 
 mod cause;
 mod loans;
@@ -17,6 +17,7 @@ use super::draw::{Stream, dice, happens};
 use super::held::HeldStatements;
 use super::lending::Course;
 use super::scenario::{Cause, Lenders, Observers, Platforms, Releases, Scenario, Sizes};
+use super::world::World;
 use interlock_trials::dice::Dice;
 
 /// Every platform signs in one feed.
@@ -37,6 +38,10 @@ pub struct Plan {
     pub truths: Vec<Truth>,
     /// When it draws money that is lost unless a measure stops it.
     pub draws: Vec<Draw>,
+    /// When it is behind with its payments because lenders have restricted it.
+    pub arrears: Vec<Arrears>,
+    /// The share of its usual credit that it needs, in parts per million; 0 if it depends on none.
+    pub(super) needs_ppm: u64,
     /// Where it applies for loans, for each cause with `applies`.
     pub(super) applicants: Vec<Applicant>,
     /// The same with the lenders' answers, once they have answered.
@@ -57,6 +62,17 @@ pub struct Act {
     pub arrives: Time,
     /// What it is, where it is a flag.
     pub flag: Option<FlagTruth>,
+    /// Whether it is about [`Plan::arrears`], and so depends on the policy.
+    pub is_caused: bool,
+}
+
+/// A time in which a borrower is behind with all of its lenders.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Arrears {
+    /// The first missed payment.
+    pub from: Time,
+    /// When it has paid, which may be after the scenario's end; `None` for a default.
+    pub until: Option<Time>,
 }
 
 /// What is true of a flag.
@@ -118,6 +134,7 @@ impl Plan {
             seed,
             borrower,
             asked: Vec::new(),
+            unused_ordinals: 0,
             plan: Self::new(borrower, lenders),
         };
         for (number, cause) in (0u32..).zip(&scenario.causes) {
@@ -131,11 +148,37 @@ impl Plan {
             let mut dice = dice(seed, Stream::Releases, u64::from(borrower), 0);
             script.release(breaker.releases, &mut dice);
         }
-        let end = scenario.end();
-        let mut plan = script.plan;
-        plan.acts.retain(|act| act.placed.position.time <= end);
-        plan.acts.sort_by_key(|act| act.placed.position);
-        plan
+        script.finish()
+    }
+
+    /// The plan with these arrears too, which the lenders in `creditors` report as `cause` says.
+    pub(super) fn with_arrears(
+        &self,
+        world: &World<'_>,
+        (cause, arrears): (&Cause, Arrears),
+        creditors: &[u32],
+    ) -> Self {
+        let mut script = Script {
+            scenario: world.scenario,
+            members: &world.members,
+            seed: world.seed,
+            borrower: self.borrower,
+            asked: Vec::new(),
+            unused_ordinals: self.next_ordinal() as usize - self.acts.len(),
+            plan: self.clone(),
+        };
+        script.fall_behind(cause, arrears, creditors);
+        for act in &mut script.plan.acts[self.acts.len()..] {
+            act.is_caused = true;
+        }
+        script.plan.arrears.push(arrears);
+        script.finish()
+    }
+
+    /// The ordinal after those of all its statements.
+    fn next_ordinal(&self) -> u32 {
+        let ordinals = self.acts.iter().map(|act| place(&act.placed.id).1 + 1);
+        ordinals.max().unwrap_or(0)
     }
 
     pub(super) const fn new(borrower: u32, lenders: Vec<u32>) -> Self {
@@ -145,10 +188,36 @@ impl Plan {
             acts: Vec::new(),
             truths: Vec::new(),
             draws: Vec::new(),
+            arrears: Vec::new(),
+            needs_ppm: 0,
             applicants: Vec::new(),
             answered: Vec::new(),
             defaults_anyway: false,
         }
+    }
+
+    /// Whether nothing is said about the borrower, and it applies nowhere.
+    pub(super) const fn is_uneventful(&self) -> bool {
+        self.acts.is_empty() && self.applicants.is_empty()
+    }
+
+    /// Whether the borrower defaults whatever lenders do.
+    pub(super) fn would_never_pay(&self) -> bool {
+        let mut applicants = self.applicants.iter();
+        self.defaults_anyway || applicants.any(|it| it.repays_after.is_none())
+    }
+
+    /// Whether the borrower never pays the arrears that restrictions have caused.
+    pub(super) fn ends_in_default(&self) -> bool {
+        self.arrears.last().is_some_and(|it| it.until.is_none())
+    }
+
+    /// When the last mistaken flag is retracted; `None` if there is none, or if one stays.
+    pub fn retracted_at(&self) -> Option<Time> {
+        let flags = self.flags().map(|(_, truth)| truth);
+        let mistaken = flags.filter(|it| it.rightness == Rightness::Mistaken);
+        let ends: Option<Vec<Time>> = mistaken.map(|it| it.taken_back).collect();
+        ends?.into_iter().max()
     }
 
     /// What the borrower deserves at `at`.
@@ -265,10 +334,21 @@ struct Script<'a> {
     borrower: u32,
     /// The platforms at which the borrower applies in the current cause, and when.
     asked: Vec<(u32, Time)>,
+    /// How many statements the plan has lost because they came after the scenario's end.
+    unused_ordinals: usize,
     plan: Plan,
 }
 
 impl Script<'_> {
+    /// The plan with its statements up to the scenario's end, in their order.
+    fn finish(self) -> Plan {
+        let end = self.scenario.end();
+        let mut plan = self.plan;
+        plan.acts.retain(|act| act.placed.position.time <= end);
+        plan.acts.sort_by_key(|act| act.placed.position);
+        plan
+    }
+
     /// Adds what a platform says; returns its index and id.
     fn say(
         &mut self,
@@ -278,7 +358,8 @@ impl Script<'_> {
         dice: &mut Dice,
     ) -> (usize, StatementId) {
         let index = self.plan.acts.len();
-        let ordinal = u32::try_from(index).expect("a scenario's statements are bounded");
+        let ordinal = u32::try_from(index + self.unused_ordinals)
+            .expect("a scenario's statements are bounded");
         let id = statement_id(self.borrower, ordinal);
         let position = Position {
             time,
@@ -299,6 +380,7 @@ impl Script<'_> {
             platform,
             arrives,
             flag: None,
+            is_caused: false,
         });
         (index, id)
     }

@@ -103,9 +103,7 @@ impl Play {
             .for_each(|delay| delay.gossip = at_once);
 
         let world = World::new(&scenario, seed)?;
-        let mut plans: Vec<Plan> = planned(&world)
-            .filter(|plan| !plan.acts.is_empty())
-            .collect();
+        let mut plans = planned(&world)?;
         let mut lines = layout::lay_out(&scenario, &mut plans);
         let mut taken: UsedInstants = lines.iter().map(|line| (line.platform, line.at)).collect();
 

@@ -5,6 +5,7 @@ use super::scenario::{Applicants, Repayment, Scenario, Topic};
 use super::stats::quantile;
 use super::tally::{DAY_MICROS, Tally};
 
+mod circle;
 mod gain;
 mod harm;
 mod loans;
@@ -151,9 +152,11 @@ pub fn all_columns(topic: Topic) -> impl Iterator<Item = &'static Column> {
         .chain(further.into_iter().flatten())
 }
 
-/// Every figure of a scenario: [`all_columns`] of its topic, and then those of any regulars.
+/// Every figure of a scenario: [`all_columns`] of its topic, those of any regulars, and those of the net.
 pub fn scenario_columns(scenario: &Scenario) -> impl Iterator<Item = &'static Column> + use<> {
-    all_columns(scenario.topic()).chain(regular_columns(scenario))
+    all_columns(scenario.topic())
+        .chain(regular_columns(scenario))
+        .chain(circle::COLUMNS)
 }
 
 /// The columns of a scenario's rows. Without `[effects]`, it has only the basic ones and those of any regulars.
@@ -168,7 +171,9 @@ pub fn row_columns(scenario: &Scenario) -> Vec<&'static Column> {
 
 /// The figures that any scenario can have.
 pub fn known_columns() -> impl Iterator<Item = &'static Column> {
-    all_columns(Topic::Locks).chain(loans::REGULAR_COLUMNS)
+    all_columns(Topic::Locks)
+        .chain(loans::REGULAR_COLUMNS)
+        .chain(circle::COLUMNS)
 }
 
 /// The column of a name, whatever the scenario is about.

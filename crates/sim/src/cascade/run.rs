@@ -6,6 +6,7 @@ use std::num::NonZeroUsize;
 use interlock_rules::text::FileError;
 
 use super::applications::Applicant;
+use super::circle::Fate;
 use super::draw::seed_of_run;
 use super::events::Log;
 use super::feedback::NoConvergence;
@@ -17,7 +18,6 @@ use super::loan_tally::LoanTally;
 use super::output::Row;
 use super::plan::Plan;
 use super::scenario::{EvidenceScope, Scenario, Setting};
-use super::stories;
 use super::tally::Tally;
 use super::world::World;
 use super::{Column, Value};
@@ -153,13 +153,12 @@ fn run(
                 continue;
             }
 
-            let mut plan = Plan::of(scenario, &world.members, seed, borrower, &held);
-            let loans = plan.lend(&world);
-            let stories = stories::of(&world, &plan)?;
+            let plan = Plan::of(scenario, &world.members, seed, borrower, &held);
+            let fate = Fate::of(&world, plan)?;
             if let Some(log) = &mut log {
-                log.borrower(&world, &plan, &stories);
+                log.borrower(&world, &fate.plan, &fate.stories);
             }
-            tally.add(Tally::of(&world, &plan, &stories, loans));
+            tally.add(Tally::of(&world, fate));
         }
         Ok::<_, RunError>((tally, log))
     };
@@ -236,12 +235,15 @@ pub(super) fn held(world: &World<'_>, jobs: usize) -> HeldStatements {
     }
 }
 
-/// What is said in a world whatever anybody decides, borrower by borrower.
-pub(super) fn planned<'a>(world: &'a World<'a>) -> impl Iterator<Item = Plan> + 'a {
+/// What is said in a world other than receipts, for each borrower about whom anything is.
+pub(super) fn planned(world: &World<'_>) -> Result<Vec<Plan>, NoConvergence> {
     let held = held(world, 1);
-    let plan =
-        move |borrower| Plan::of(world.scenario, &world.members, world.seed, borrower, &held);
-    (0..world.scenario.borrowers.count).map(plan)
+    let plan = |borrower| Plan::of(world.scenario, &world.members, world.seed, borrower, &held);
+    (0..world.scenario.borrowers.count)
+        .map(plan)
+        .filter(|plan| !plan.is_uneventful())
+        .map(|plan| Ok(Fate::of(world, plan)?.plan))
+        .collect()
 }
 
 /// Why a sweep ended before its time.

@@ -4,6 +4,7 @@
 mod applicants;
 mod borrowers;
 mod cause;
+mod cut_off;
 mod delays;
 mod effects;
 mod reach;
@@ -24,8 +25,9 @@ pub use cause::{
     Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Observers, Recalls, Stage,
     Withdrawals,
 };
+pub use cut_off::CutOff;
 pub use delays::{Delay, Delays};
-pub use effects::{CutOff, MeasureEffects};
+pub use effects::MeasureEffects;
 pub use read::Load;
 pub use settings::{BadSetting, Setting};
 pub use variants::{Assumption, EvidenceScope};
@@ -38,6 +40,8 @@ pub const MAX_PLATFORMS: u64 = interlock_rules::limits::MAX_MEMBERS as u64;
 pub const MAX_BORROWERS: u64 = 100_000_000;
 /// The most causes of a scenario.
 pub const MAX_CAUSES: usize = 64;
+/// The most policies of one comparison. The report has a colour for each.
+pub const MAX_COMPARED: usize = 8;
 /// The most stages of a cause.
 pub const MAX_STAGES: usize = 16;
 /// The most episodes of a cause that befall one borrower.
@@ -74,7 +78,7 @@ pub struct Scenario {
     /// What each measure does to draws and applications. Without it, no measure below `FREEZE`
     /// affects a draw.
     pub effects: Option<MeasureEffects>,
-    /// The defaults of people who can get credit nowhere, if they are modelled.
+    /// The borrowers who depend on new credit, if they are modelled.
     pub cut_off: Option<CutOff>,
     /// What the report calls a lock: this measure or a graver one.
     pub watch: Measure,
@@ -82,6 +86,8 @@ pub struct Scenario {
     pub collective_permille: u64,
     /// The consortium's policies over time.
     pub policies: Schedule,
+    /// The policies that a run compares by default: each file's name and text.
+    pub compared: Vec<(String, String)>,
     /// The platforms.
     pub platforms: Platforms,
     /// The borrowers.
@@ -265,6 +271,12 @@ impl Scenario {
     /// Whether it states `[regulars]`, even with a count of zero.
     pub fn has_regulars(&self) -> bool {
         self.applicants.iter().any(|it| it.draws_every.is_some())
+    }
+
+    /// Its causes, followed by that of the arrears in `[cut_off]`. A flag names its cause by this order.
+    pub fn all_causes(&self) -> impl Iterator<Item = &Cause> {
+        let arrears = self.cut_off.iter().map(|it| &it.arrears);
+        self.causes.iter().chain(arrears)
     }
 
     /// Whether any flagged borrower tries to draw money.

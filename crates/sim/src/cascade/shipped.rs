@@ -17,7 +17,14 @@ pub struct Shipped {
 /// The sample policy `automatic`.
 pub(crate) const SAMPLE_POLICY: &str = include_str!("../../../../node-config/policy.toml");
 
-/// The scenario of a directory, with the policy in that directory unless another is given.
+/// The sample policy `cautious`, followed by further rules.
+macro_rules! cautious {
+    ($($rules:literal)?) => {
+        concat!(include_str!("../../../../node-config/policy-cautious.toml") $(, $rules)?)
+    };
+}
+
+/// The scenario of a directory, with the policy in that directory unless others are given.
 macro_rules! shipped {
     ($name:literal) => {
         shipped!(
@@ -26,6 +33,9 @@ macro_rules! shipped {
         )
     };
     ($name:literal, $policy:expr) => {
+        shipped!($name; "policy.toml" = $policy)
+    };
+    ($name:literal; $($file:literal = $policy:expr),+) => {
         Shipped {
             name: $name,
             readme: include_str!(concat!("../../scenarios/", $name, "/README.md")),
@@ -34,7 +44,7 @@ macro_rules! shipped {
                     "scenario.toml",
                     include_str!(concat!("../../scenarios/", $name, "/scenario.toml")),
                 ),
-                ("policy.toml", $policy),
+                $(($file, $policy)),+
             ],
         }
     };
@@ -42,7 +52,14 @@ macro_rules! shipped {
 
 /// All of them.
 pub const SHIPPED: &[Shipped] = &[
-    shipped!("collective-lock"),
+    shipped!(
+        "collective-lock";
+        "cautious.toml" = cautious!(),
+        "one-word.toml" = cautious!(
+            "\n# Added to the sample: one lender's CRITICAL flag locks everywhere.\n[[measure.LOCK.rule]]\npoints = 70\n"
+        )
+    ),
+    shipped!("deserved-locks"),
     shipped!("frozen-account"),
     shipped!("one-platform-fault"),
     shipped!("herding"),
@@ -54,10 +71,7 @@ pub const SHIPPED: &[Shipped] = &[
     shipped!("cut-after-repayment", SAMPLE_POLICY),
     shipped!("shared-vendor", SAMPLE_POLICY),
     shipped!("stacking-ring", SAMPLE_POLICY),
-    shipped!(
-        "credit-lines",
-        include_str!("../../../../node-config/policy-cautious.toml")
-    ),
+    shipped!("credit-lines", cautious!()),
 ];
 
 impl Shipped {

@@ -2,6 +2,8 @@
 
 use interlock_record::{Measure, Span, Statement, Time};
 
+use super::circle::Fate;
+use super::circle_tally::CircleTally;
 use super::enforcement::Change;
 use super::gain::{GainTally, paid, refused_by_issuers};
 use super::harm::Harm;
@@ -56,6 +58,8 @@ macro_rules! tally {
             pub harm: Harm,
             /// The losses that measures prevented, and what they cost good borrowers.
             pub gain: GainTally,
+            /// The arrears that measures caused, and what those led to.
+            pub circle: CircleTally,
         }
 
         impl Tally {
@@ -77,6 +81,7 @@ macro_rules! tally {
                 self.loans.add(other.loans);
                 self.harm.add(other.harm);
                 self.gain.add(other.gain);
+                self.circle.add(other.circle);
             }
         }
     };
@@ -144,12 +149,14 @@ enum Deserved {
 
 impl Tally {
     /// What one borrower came to.
-    pub(super) fn of(world: &World<'_>, plan: &Plan, stories: &Stories, loans: LoanTally) -> Self {
+    pub(super) fn of(world: &World<'_>, fate: Fate) -> Self {
         let scenario = world.scenario;
-        let gain = GainTally::of(world, plan, stories, &loans);
+        let plan = &fate.plan;
+        let stories = &fate.stories;
         let mut tally = Self {
-            loans,
-            gain,
+            gain: GainTally::of(world, plan, stories, &fate.loans),
+            loans: fate.loans,
+            circle: fate.circle,
             ..Self::default()
         };
         let days = usize::try_from(scenario.horizon.micros() / DAY_MICROS).unwrap_or(0) + 2;
@@ -268,11 +275,7 @@ impl Tally {
 
     /// How long it took until everything was open again.
     fn reopening(&mut self, scenario: &Scenario, plan: &Plan, wrongful: &[(Time, Time)]) {
-        let mistaken = plan
-            .flags()
-            .filter(|(_, truth)| truth.rightness == Rightness::Mistaken);
-        let ends: Option<Vec<Time>> = mistaken.map(|(_, truth)| truth.taken_back).collect();
-        let Some(last) = ends.and_then(|ends| ends.into_iter().max()) else {
+        let Some(last) = plan.retracted_at() else {
             return;
         };
         // Locks that had opened by themselves before, or came after, say nothing.

@@ -3,13 +3,13 @@
 use interlock_record::{Measure, Time};
 
 use super::applications::Applicant;
+use super::circle::Fate;
 use super::enforcement::{Change, measure_at, puts};
 use super::feedback::alone_of;
 use super::live::{in_force, viewers};
 use super::plan::Plan;
 use super::run::{RunError, held};
 use super::scenario::Scenario;
-use super::stories;
 use super::world::World;
 
 /// What was published about a borrower, and what each platform applied.
@@ -28,14 +28,14 @@ impl Trace {
     /// [`RunError`].
     pub fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Result<Self, RunError> {
         let world = World::new(scenario, seed)?;
-        let mut plan = match Applicant::of(scenario, seed, borrower) {
+        let plan = match Applicant::of(scenario, seed, borrower) {
             Some(applicant) => Plan {
                 applicants: vec![applicant],
                 ..Plan::new(borrower, Vec::new())
             },
             None => Plan::of(scenario, &world.members, seed, borrower, &held(&world, 1)),
         };
-        plan.lend(&world);
+        let Fate { plan, stories, .. } = Fate::of(&world, plan)?;
         // A run leaves out the platforms that apply only mild measures.
         let viewers = viewers(&world, &plan);
         let decided = in_force(&world, &plan, &viewers);
@@ -49,7 +49,7 @@ impl Trace {
                 }
             })
             .collect();
-        for story in stories::of(&world, &plan)?.platforms {
+        for story in stories.platforms {
             applied[story.platform as usize] = story.done;
         }
         Ok(Self { plan, applied })

@@ -3,7 +3,7 @@
 use plotters::prelude::{BLACK, Circle, Color, DashedLineSeries, IntoFont, PathElement, Text};
 
 use super::frame::{Frame, XLabel, above_legend};
-use super::{Drawn, FONT, PlotError, Sheet, sheet, short, unit};
+use super::{Drawn, FONT, PlotError, Sheet, bottom, sheet, short, unit};
 use crate::cascade::{Point, best};
 
 /// The most points that are named below the picture.
@@ -39,6 +39,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
     let most = |values: &mut dyn Iterator<Item = f64>| values.fold(0.0, f64::max).max(1e-9) * 1.1;
     let x = most(&mut places.iter().map(|(_, x, _)| x.high));
     let y = most(&mut places.iter().map(|(_, _, y)| y.high));
+    let bottom = bottom(places.iter().map(|(_, _, y)| y));
     let best = best(points, contained, wrongful);
 
     sheet(|sheet| {
@@ -47,7 +48,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
         let frame = Frame {
             caption: "What containment costs",
             x: (0.0, x),
-            y: (0.0, y),
+            y: (bottom, y),
             x_desc: &format!("{wrongful} ({}, mean)", unit(wrongful)),
             y_desc: &format!("{contained} ({}, mean)", unit(contained)),
             x_label: XLabel::Numbers(&short),
@@ -68,7 +69,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             let high = x.high;
             let bars = [
                 vec![(low, y.value), (high, y.value)],
-                vec![(x.value, y.low.max(0.0)), (x.value, y.high)],
+                vec![(x.value, y.low.max(bottom)), (x.value, y.high)],
             ];
             chart.draw_series(bars.map(|bar| PathElement::new(bar, BLACK.mix(0.4))))?;
             let style = if best.contains(index) {

@@ -20,7 +20,7 @@ use plotters::coord::Shift;
 use plotters::drawing::DrawingArea;
 use plotters::prelude::{IntoDrawingArea, SVGBackend, WHITE};
 
-use crate::cascade::column;
+use crate::cascade::{Estimate, column};
 
 /// Why there is no picture.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -85,6 +85,12 @@ fn short(number: f64) -> String {
     } else {
         format!("{number:.3}")
     }
+}
+
+/// Where an axis of these means begins: at 0, unless one is negative, as a net can be.
+fn bottom<'a>(means: impl Iterator<Item = &'a Estimate>) -> f64 {
+    let negative = means.filter(|it| it.value < 0.0);
+    negative.map(|it| it.low).fold(0.0, f64::min) * 1.1
 }
 
 /// The unit of a column.

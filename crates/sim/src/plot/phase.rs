@@ -4,7 +4,7 @@ use plotters::prelude::{BLACK, Color, IntoFont, PathElement, Rectangle, Text, WH
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
 use super::frame::{Frame, Look, XLabel, curve_on};
-use super::{FONT, PlotError, SIZE, sheet, short, unit};
+use super::{FONT, PlotError, SIZE, bottom, sheet, short, unit};
 use crate::cascade::Point;
 
 /// The most values of a setting that a diagram shows.
@@ -80,6 +80,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
     }
 
     let top = found.iter().map(|(_, mean)| mean.high).fold(1e-9, f64::max) * 1.1;
+    let bottom = bottom(found.iter().map(|(_, mean)| mean));
     let last = (axis.1.len() - 1) as f64;
     let names: Vec<(f64, String)> = axis
         .1
@@ -92,7 +93,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
         let frame = Frame {
             caption: &format!("{column} by {}", axis.0),
             x: (-0.3, last + 0.3),
-            y: (0.0, top),
+            y: (bottom, top),
             x_desc: axis.0,
             y_desc: &format!("{column} ({}, mean and 95 % interval)", unit(column)),
             x_label: XLabel::Words(&names),
@@ -102,7 +103,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
 
         let bars = found.iter().map(|(x, mean)| {
             PathElement::new(
-                vec![(*x, mean.low.max(0.0)), (*x, mean.high)],
+                vec![(*x, mean.low.max(bottom)), (*x, mean.high)],
                 BLACK.mix(0.5),
             )
         });
@@ -131,10 +132,7 @@ fn field(
         )));
     }
 
-    let most = found
-        .iter()
-        .map(|(.., value)| value.abs())
-        .fold(1e-9, f64::max);
+    let most = found.iter().map(|(.., value)| *value).fold(1e-9, f64::max);
     let left = 170;
     let top = 60;
     let right = pixels(SIZE.0) - 30;
@@ -165,7 +163,7 @@ fn field(
                     edge(top, bottom, row + 1, rows),
                 ),
             ];
-            let share = value.abs() / most;
+            let share = value.max(0.0) / most;
             sheet.draw(&Rectangle::new(
                 corners,
                 BLACK.mix(share * DARKEST).filled(),

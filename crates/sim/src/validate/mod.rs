@@ -6,6 +6,7 @@
 #![allow(clippy::float_arithmetic)]
 
 mod arithmetic;
+mod circle;
 mod contagion;
 mod granovetter;
 mod herding;
@@ -45,6 +46,8 @@ pub enum Case {
     RealLog,
     /// Losses and costs in scenarios that are small enough to work out by hand.
     SmallCases,
+    /// The flags, locks and defaults that a mistake causes through arrears, by generation.
+    Circle,
 }
 
 /// How much is done.
@@ -103,7 +106,7 @@ pub struct Means<'a> {
 
 impl Case {
     /// All of them, in the order of the table.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Granovetter,
         Self::Watts,
         Self::GleesonCahalane,
@@ -112,6 +115,7 @@ impl Case {
         Self::FalseLocks,
         Self::RealLog,
         Self::SmallCases,
+        Self::Circle,
     ];
 
     /// Its name on the command line.
@@ -125,6 +129,7 @@ impl Case {
             Self::FalseLocks => "false-locks",
             Self::RealLog => "real-log",
             Self::SmallCases => "small-cases",
+            Self::Circle => "circle",
         }
     }
 
@@ -142,6 +147,7 @@ impl Case {
             Self::FalseLocks => Ok(wrongful::rows(means)),
             Self::RealLog => Ok(real_log::rows(means.log)),
             Self::SmallCases => Ok(small_cases::rows()),
+            Self::Circle => Ok(circle::rows()),
         }
     }
 }

@@ -8,18 +8,19 @@ use super::{Case, Row, exact, share};
 use crate::cascade::scenario::Setting;
 use crate::cascade::{Logged, RunError, Runs, SAMPLE_POLICY, Scenario, Tally};
 
-/// Proof stops nobody, a reduced limit pays half, and everyone who is cut off for a week defaults.
+/// Proof stops nobody, a reduced limit pays half, and everyone falls behind after a week with less than a
+/// quarter of their credit.
 const COMMON: &str = "version = 1
 name = 'small'
 horizon = '365d'
 policy = 'policy.toml'
 platforms = { count = 20 }
 effects = { proof_stops_ppm = 0, reduced_ppm = 500_000 }
-cut_off = { after = '7d', defaults_ppm = 1_000_000, amount = 100 }
+cut_off = { after = '7d', defaults_ppm = 1_000_000, needs_ppm = 250_000, recovers_ppm = 0, amount = 100 }
 ";
 
 /// Each borrower has one lender, which freezes the account at once.
-const FLAGGED: &str = "watch = 'FREEZE'
+pub(super) const FLAGGED: &str = "watch = 'FREEZE'
 borrowers = { count = 20, lenders = [{ count = 1, weight = 1 }] }
 [[cause]]
 name = 'arrears'
@@ -43,13 +44,14 @@ repays = 'never'
 
 const DRAWS: &str = "cause.0.draws={at='lenders',count=4,within='1d',amount=100}";
 const AFTER_EXPIRY: &str = "cause.0.draws.within=200d";
-const MONTHLY: &str = "cause.0.reported_every=30d";
+pub(super) const MONTHLY: &str = "cause.0.reported_every=30d";
 const PROOF_WORKS: &str = "effects.proof_stops_ppm=1000000";
 const REVIEW: &str = "cause.0.stages=[{severity='HIGH',applied='REVIEW',deserves='LOCK'}]";
 const HALF: &str = "cause.0.stages=[{severity='HIGH',applied='REDUCE_LIMIT',deserves='LOCK'}]";
 const ZERO: &str = "cause.0.stages=[{severity='HIGH',applied='ZERO_LIMIT',deserves='LOCK'}]";
-const MISTAKE: &str = "cause.0.stages=[{severity='CRITICAL',applied='FREEZE',deserves='NONE'}]";
-const TWO_LENDERS: &str = "borrowers.lenders=[{count=2,weight=1}]";
+pub(super) const MISTAKE: &str =
+    "cause.0.stages=[{severity='CRITICAL',applied='FREEZE',deserves='NONE'}]";
+pub(super) const TWO_LENDERS: &str = "borrowers.lenders=[{count=2,weight=1}]";
 const TOGETHER: &str = "cause.0.together_ppm=1000000";
 const RING_HALF: &str = "policy.activity.3.measure=REDUCE_LIMIT";
 /// Only p1 flags the customers of p2. One CRITICAL flag reduces their limit there.
@@ -166,6 +168,7 @@ const INDUCED_DEFAULTS: &[SmallCase] = &[
         &[
             MISTAKE,
             TWO_LENDERS,
+            MONTHLY,
             "policy.measure.FREEZE.rule.0.issuers=1",
         ],
         [0, 20],
@@ -209,7 +212,7 @@ fn rows_of(cases: &[SmallCase], figure: &str, value: fn(&Tally) -> f64) -> Vec<R
     rows
 }
 
-fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError> {
+pub(super) fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError> {
     let settings: Vec<Setting> = settings
         .iter()
         .map(|it| it.parse().expect("each has the form KEY=VALUE"))
@@ -218,7 +221,7 @@ fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError> {
     Scenario::parse("small", &format!("{COMMON}{text}"), &settings, &load)
 }
 
-fn alone_and_sharing(scenario: &Scenario) -> [Tally; 2] {
+pub(super) fn alone_and_sharing(scenario: &Scenario) -> [Tally; 2] {
     let runs = Runs {
         seed: 1,
         reps: 1,

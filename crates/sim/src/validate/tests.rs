@@ -54,6 +54,7 @@ fn false_locks() {
 #[test]
 fn small_cases() {
     passes(Case::SmallCases);
+    passes(Case::Circle);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use crate::cascade::{runs, settings};
 
 const AUTOMATIC: &str = include_str!("../../../../node-config/policy.toml");
 /// A policy that counts flags on loan stacking, and no activity.
-const FLAGS_ONLY: &str = include_str!("../../scenarios/collective-lock/policy.toml");
+const FLAGS_ONLY: &str = include_str!("../../scenarios/deserved-locks/policy.toml");
 const LOANS: &str = "borrowing-everywhere";
 
 /// A shipped scenario with `more` at the end of its file.
@@ -79,12 +79,9 @@ fn every_policy_meets_the_same_people_and_stays_within_its_reach() {
         });
         assert_eq!(own, other, "{}", shipped.name);
     }
+    assert_eq!(read("deserved-locks", "", None, &[]).reach(), Measure::Lock);
     assert_eq!(
-        read("collective-lock", "", None, &[]).reach(),
-        Measure::Lock
-    );
-    assert_eq!(
-        read("collective-lock", "", Some(AUTOMATIC), &[]).reach(),
+        read("deserved-locks", "", Some(AUTOMATIC), &[]).reach(),
         Measure::Review
     );
 }

@@ -200,7 +200,7 @@ fn check(scenario: &Scenario) -> usize {
 #[test]
 fn a_play_as_an_evidence_file_is_decided_alike() {
     for name in [
-        "collective-lock",
+        "deserved-locks",
         "zeroed-after-settlement",
         "missed-payments",
         "frozen-account",

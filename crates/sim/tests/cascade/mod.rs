@@ -3,6 +3,7 @@
 #![allow(clippy::float_cmp)]
 
 mod breaker;
+mod circle;
 mod comparing;
 mod credit_lines;
 mod evidence;

@@ -58,7 +58,7 @@ fn one_thread_and_many_write_the_same() {
 
 #[test]
 fn another_seed_is_another_run() {
-    let scenario = shipped("collective-lock", &[]);
+    let scenario = shipped("deserved-locks", &[]);
     let runs = runs(&scenario, 9, 2, 1);
     assert_ne!(runs[0].tally, runs[1].tally);
     assert_ne!(runs[0].seed, runs[1].seed);
@@ -70,7 +70,7 @@ fn rows_are_read_as_they_were_written() {
         "policy.issuer_cap=50",
         "borrowers.lenders=[{count=1,weight=1}]",
     ];
-    let scenario = shipped("collective-lock", &sets);
+    let scenario = shipped("deserved-locks", &sets);
     let settings = crate::cascade::settings(&sets);
     let rows: Vec<Row> = runs(&scenario, 1, 3, 1)
         .iter()
@@ -95,7 +95,7 @@ fn rows_are_read_as_they_were_written() {
 
 #[test]
 fn parquet_begins_and_ends_as_it_must_and_holds_every_column() {
-    let scenario = shipped("collective-lock", &["borrowers.count=50"]);
+    let scenario = shipped("deserved-locks", &["borrowers.count=50"]);
     let rows: Vec<Row> = runs(&scenario, 1, 2, 1)
         .iter()
         .map(|run| Row::of(&scenario, &[], run))

@@ -1,6 +1,6 @@
 //! What each shipped scenario's description says one sees.
 
-use interlock_sim::cascade::{SHIPPED, columns};
+use interlock_sim::cascade::{SHIPPED, row_columns};
 
 use crate::cascade::{row, runs, shipped, value};
 
@@ -10,11 +10,11 @@ fn every_scenario_reads_and_names_only_columns_that_there_are() {
         let read = scenario.read(&[]).unwrap_or_else(|error| panic!("{error}"));
         assert_eq!(read.name, scenario.name);
         assert!(!read.about.is_empty(), "{}", scenario.name);
+        let says_so = scenario.readme.contains("only shows how locks spread");
+        assert_eq!(read.effects.is_none(), says_so, "{}", scenario.name);
         for word in scenario.readme.split('`').skip(1).step_by(2) {
             let is_column = word.contains('_') && !word.contains([' ', '-', '.', '*', '=']);
-            let known = columns(read.topic())
-                .iter()
-                .any(|column| column.name == word);
+            let known = row_columns(&read).iter().any(|column| column.name == word);
             assert!(!is_column || known, "{}: {word}", scenario.name);
         }
         // What is recommended with --set can be set.
@@ -33,7 +33,7 @@ fn every_scenario_reads_and_names_only_columns_that_there_are() {
 
 #[test]
 fn collective_locks_open_by_themselves_and_a_mistake_stays_with_its_lender() {
-    let scenario = shipped("collective-lock", &[]);
+    let scenario = shipped("deserved-locks", &[]);
     let run = &runs(&scenario, 1, 1, 1)[0];
     let row = row(&scenario);
     assert!(value(&row, "collective_true") >= 10.0);

@@ -5,7 +5,7 @@ use interlock_record::{
     Withdraw, WithdrawCause,
 };
 
-use super::{Draw, FlagTruth, Rightness, Script, Truth, tag};
+use super::{Arrears, Draw, FlagTruth, Rightness, Script, Truth, tag};
 use crate::cascade::draw::{Stream, dice, happens};
 use crate::cascade::scenario::{
     Cause, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, EvidenceScope, Observers, Stage,
@@ -69,6 +69,30 @@ impl Script<'_> {
             begin = begin.plus(cause.every.draw(dice));
         }
         self.recall(cause, first, dice);
+    }
+
+    /// Each of `creditors` reports arrears as `cause` says. What it reports up to some time does not
+    /// depend on when they end.
+    pub(super) fn fall_behind(&mut self, cause: &Cause, arrears: Arrears, creditors: &[u32]) {
+        let number = u32::try_from(self.scenario.causes.len()).expect("there are few causes");
+        let nth = self.plan.arrears.len() as u64 + 1;
+        let (seed, borrower) = (self.seed, u64::from(self.borrower));
+        let dice_of = |party: u32| {
+            dice(
+                seed,
+                Stream::Arrears,
+                borrower,
+                nth << 32 | u64::from(party),
+            )
+        };
+
+        let begin = (arrears.from, format!("{}-{nth}", cause.name));
+        let episode =
+            Episode::cured_at(arrears.until, number, cause, begin, &mut dice_of(u32::MAX));
+        self.truths(&episode);
+        for platform in creditors {
+            self.flags(&episode, *platform, &mut dice_of(*platform));
+        }
     }
 
     /// Each of `seers` may notice the episode and flag it.
@@ -433,6 +457,16 @@ impl<'a> Episode<'a> {
             let at = begin.plus(cured.after.draw(dice));
             happens.then_some(at)
         });
+        Self::cured_at(cured_at, number, cause, (begin, case), dice)
+    }
+
+    fn cured_at(
+        cured_at: Option<Time>,
+        number: u32,
+        cause: &'a Cause,
+        (begin, case): (Time, String),
+        dice: &mut Dice,
+    ) -> Self {
         let mut stages = Vec::new();
         for stage in &cause.stages {
             let at = begin.plus(stage.after);

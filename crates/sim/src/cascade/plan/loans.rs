@@ -3,7 +3,7 @@
 use interlock_record::{Activity, Position, Statement, StatementId, Time, Withdraw, WithdrawCause};
 use interlock_rules::evidence::PositionedStatement;
 
-use super::{Act, Plan, Script, place, statement_id, tag};
+use super::{Act, Plan, Script, statement_id, tag};
 use crate::cascade::applications::Applicant;
 use crate::cascade::draw::{Stream, dice};
 use crate::cascade::lending::{Course, Seen};
@@ -90,12 +90,7 @@ impl Plan {
         (platform, position, arrives): (u32, Position, Time),
         statement: Statement,
     ) -> StatementId {
-        let ordinal = self
-            .acts
-            .iter()
-            .map(|act| place(&act.placed.id).1 + 1)
-            .max()
-            .unwrap_or(0);
+        let ordinal = self.next_ordinal();
         let id = statement_id(self.borrower, ordinal);
         let position = Position {
             sequence: u64::from(ordinal) + 1,
@@ -112,6 +107,7 @@ impl Plan {
             platform,
             arrives,
             flag: None,
+            is_caused: false,
         });
         id
     }

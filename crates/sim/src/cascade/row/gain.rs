@@ -70,7 +70,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "induced_defaults",
         induced_defaults,
         "persons",
-        "people who would have paid, but were cut off and defaulted"
+        "people who would have paid, but were restricted and defaulted"
     )
     .modelled_if(|scenario| scenario.cut_off.is_some()),
     gain!(

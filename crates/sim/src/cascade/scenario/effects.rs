@@ -1,12 +1,10 @@
-//! `[effects]` and `[cut_off]`: what measures do to requests for money, and to the people who make them.
+//! `[effects]`: what measures do to requests for money.
 
-use interlock_record::{Measure, Span};
+use interlock_record::Measure;
 use interlock_rules::text::Table;
 
-use super::read::{Read, span};
-use super::read_cause::MAX_AMOUNT;
-use super::read_parts::numbers;
-use super::{Numbers, PPM, Scenario};
+use super::read::Read;
+use super::{PPM, Scenario};
 
 /// What the measures below `ZERO_LIMIT` do, to draws and applications alike.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -15,18 +13,6 @@ pub struct MeasureEffects {
     pub proof_stops_ppm: u64,
     /// The share that is still paid at `REDUCE_LIMIT`, in parts per million.
     pub reduced_ppm: u64,
-}
-
-/// People who can get credit nowhere may miss payments that they would have made.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct CutOff {
-    /// How long all of a borrower's lenders must pay nothing, without a break. An applicant who is
-    /// refused everywhere, and has no account that pays, is cut off at once.
-    pub after: Span,
-    /// The chance of a default then, in parts per million.
-    pub defaults_ppm: u64,
-    /// What each default costs, in the smallest unit of a currency.
-    pub amount: Numbers,
 }
 
 impl Scenario {
@@ -62,13 +48,5 @@ pub(super) fn effects(table: &mut Table<'_>) -> Read<MeasureEffects> {
     Ok(MeasureEffects {
         proof_stops_ppm: table.require("proof_stops_ppm")?.whole(0..=PPM)?,
         reduced_ppm: table.require("reduced_ppm")?.whole(0..=PPM)?,
-    })
-}
-
-pub(super) fn cut_off(table: &mut Table<'_>) -> Read<CutOff> {
-    Ok(CutOff {
-        after: span(&table.require("after")?, Span::ZERO)?,
-        defaults_ppm: table.require("defaults_ppm")?.whole(0..=PPM)?,
-        amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
     })
 }

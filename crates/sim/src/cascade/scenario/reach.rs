@@ -27,8 +27,10 @@ impl Scenario {
         let supported = if self.counts_receipts() {
             Some(Measure::Close)
         } else {
-            self.causes
-                .iter()
+            let has_arrears = self.cut_off.as_ref().is_some_and(|it| it.defaults_ppm > 0);
+            let count = self.causes.len() + usize::from(has_arrears);
+            self.all_causes()
+                .take(count)
                 .filter_map(|cause| supported(cause, policy))
                 .max()
         };

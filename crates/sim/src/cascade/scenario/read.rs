@@ -9,11 +9,15 @@ use interlock_rules::text::{FileError, Item, Table, parse_toml};
 
 use super::applicants::{applicants, asked_platforms, everybody, regulars};
 use super::borrowers::borrowers;
+use super::cut_off::cut_off;
 use super::delays::delays;
-use super::effects::{cut_off, effects};
+use super::effects::effects;
 use super::read_cause::{cause, statements};
 use super::read_parts::{platforms, review, small};
-use super::{Cause, EvidenceScope, MAX_CAUSES, MAX_STATEMENTS, Scenario, Setting, Topic, settings};
+use super::{
+    Cause, EvidenceScope, MAX_CAUSES, MAX_COMPARED, MAX_STATEMENTS, Scenario, Setting, Topic,
+    settings,
+};
 
 pub(super) type Read<T> = Result<T, FileError>;
 
@@ -104,6 +108,12 @@ impl Files<'_> {
         Ok((name.to_owned(), text))
     }
 
+    fn compared(&self, list: &Item<'_>) -> Read<Vec<(String, String)>> {
+        let files = list.list(MAX_COMPARED)?;
+        let text = |item| self.text(item, MAX_POLICY_BYTES, &[]);
+        files.iter().map(text).collect()
+    }
+
     fn policy(&self, item: &Item<'_>) -> Read<Policy> {
         let (name, text) = match self.replacement {
             Some(file) => self.note(file, self.settings)?,
@@ -191,10 +201,19 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     let review = table
         .optional("review", |item| item.table(review))?
         .unwrap_or_default();
+    let cut_off = table.optional("cut_off", |item| item.table(cut_off))?;
+    let arrears = cut_off.as_ref().map(|it| &it.arrears);
     let causes = match topic {
-        Topic::Locks => causes(table, platforms.count, borrowers.most_lenders(), horizon)?,
+        Topic::Locks => causes(
+            table,
+            arrears,
+            platforms.count,
+            borrowers.most_lenders(),
+            horizon,
+        )?,
         Topic::Loans => Vec::new(),
     };
+    let compared = table.optional("compare", |item| files.compared(item))?;
 
     let texts = files.texts.borrow().clone();
     Ok(Scenario {
@@ -207,7 +226,8 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
             .unwrap_or(1),
         scope: EvidenceScope::Shared,
         effects,
-        cut_off: table.optional("cut_off", |item| item.table(cut_off))?,
+        cut_off,
+        compared: compared.unwrap_or_default(),
         watch,
         collective_permille,
         policies,
@@ -244,6 +264,7 @@ fn later(item: &Item<'_>, policies: Schedule, start: Time, files: &Files<'_>) ->
 
 fn causes(
     table: &mut Table<'_>,
+    arrears: Option<&Cause>,
     platforms: u32,
     most_lenders: u64,
     horizon: Span,
@@ -262,6 +283,7 @@ fn causes(
     }
     let most: u64 = causes
         .iter()
+        .chain(arrears)
         .map(|it| statements(it, platforms, most_lenders, horizon))
         .sum();
     if most > MAX_STATEMENTS {

@@ -17,11 +17,11 @@ const MAX_NAME_BYTES: usize = 64;
 const MAX_DRAWS: u64 = 1_024;
 /// The greatest amount of a draw.
 pub(super) const MAX_AMOUNT: u64 = 1_000_000_000_000;
-const CERTAIN: Numbers = Numbers {
+pub(super) const CERTAIN: Numbers = Numbers {
     least: 100,
     most: 100,
 };
-const ONCE: Numbers = Numbers { least: 1, most: 1 };
+pub(super) const ONCE: Numbers = Numbers { least: 1, most: 1 };
 
 pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
     let now = Spread::fixed(Span::ZERO);
@@ -137,7 +137,7 @@ fn seers(item: &Item<'_>, platforms: u32) -> Read<Observers> {
     }
 }
 
-fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
+pub(super) fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
     let mut stages: Vec<Stage> = Vec::new();
     for entry in item.list(MAX_STAGES)? {
         let first = stages.is_empty();

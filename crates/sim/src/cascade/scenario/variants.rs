@@ -22,6 +22,8 @@ pub enum Assumption {
     NoticePercent(u64),
     /// The chance that lenders err together, for each cause that states one.
     TogetherPpm(u64),
+    /// The share of borrowers who depend on new credit.
+    DependentPpm(u64),
 }
 
 impl Scenario {
@@ -68,6 +70,10 @@ impl Scenario {
                     *stated = ppm;
                     is_modelled = true;
                 }
+            }
+            Assumption::DependentPpm(ppm) => {
+                changed.cut_off.as_mut()?.defaults_ppm = ppm;
+                is_modelled = true;
             }
         }
         is_modelled.then_some(changed)

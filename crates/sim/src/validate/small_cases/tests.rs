@@ -111,22 +111,49 @@ fn costs_count_only_undeserved_measures_at_the_borrowers_own_lenders() {
 #[test]
 fn only_people_who_would_have_paid_default_and_only_after_an_unbroken_period() {
     let rejected = "cause.0.disputed.upheld_ppm=0";
-    let cases: [(&[&str], u64); 12] = [
-        (&[MISTAKE, WITHDRAWN, "cut_off.after=69d"], 20),
-        (&[MISTAKE, WITHDRAWN, "cut_off.after=71d"], 0),
+    let recovers = "cut_off.recovers_ppm=1000000";
+    let cases: [(&[&str], u64); 14] = [
+        // The freeze of the arrears comes on day 67, before the withdrawal.
+        (&[MISTAKE, WITHDRAWN], 20),
+        (&[MISTAKE, WITHDRAWN, recovers], 0),
+        // They catch up on day 77, two days before that freeze.
+        (&[MISTAKE, WITHDRAWN, "cut_off.after=19d"], 0),
+        (
+            &[
+                MISTAKE,
+                WITHDRAWN,
+                "cut_off.after=19d",
+                "cut_off.catches_up=10d",
+            ],
+            20,
+        ),
         // Frozen until day 65, and from day 70 to day 180.
-        (&[MISTAKE, UPHELD, rejected, "cut_off.after=109d"], 20),
-        (&[MISTAKE, UPHELD, rejected, "cut_off.after=111d"], 0),
+        (
+            &[
+                MISTAKE,
+                UPHELD,
+                rejected,
+                "cut_off.after=109d",
+                "horizon=185d",
+            ],
+            20,
+        ),
+        (
+            &[
+                MISTAKE,
+                UPHELD,
+                rejected,
+                "cut_off.after=111d",
+                "horizon=185d",
+            ],
+            0,
+        ),
         (&[MISTAKE, "horizon=6d"], 0),
         (&[MISTAKE, "horizon=8d"], 20),
         (&[MISTAKE, "cut_off.defaults_ppm=0"], 0),
         (&[CURED], 20),
         (&[DRAWS, "cause.0.reason=FRAUD_SUSPECTED"], 0),
-        // The lender's own freeze refuses the only application.
-        (
-            &[MISTAKE, APPLIES, "platforms.count=1", "cut_off.after=400d"],
-            20,
-        ),
+        (&[MISTAKE, APPLIES, "platforms.count=1"], 20),
         (&[MISTAKE, APPLIES, TWO_LENDERS], 0),
         (
             &[
@@ -208,10 +235,69 @@ fn a_lender_alone_gets_no_copies_receipts_or_flags_from_others() {
     assert_eq!(herds.map(|it| it.locks_triggered > 0), [false, true]);
     let applies = "cause.stacking.applies={lenders=[5,8],within='10d',amount=100,repays='never'}";
     let loans = alone_and_sharing(&shipped(
-        "collective-lock",
+        "deserved-locks",
         &["borrowers.count=800", applies],
     ));
     assert_eq!(loans.map(|it| it.gain.prevented > 0), [false, true]);
+}
+
+#[test]
+fn a_reduced_limit_makes_those_fall_behind_who_need_more() {
+    // Of two accounts, one is frozen. With sharing, the other pays half.
+    for (needs, expected) in [
+        ("250000", [0, 0]),
+        ("250001", [0, 20]),
+        ("500001", [20, 20]),
+    ] {
+        let needs = format!("cut_off.needs_ppm={needs}");
+        let found = tallies(FLAGGED, &[MISTAKE, TWO_LENDERS, &needs]);
+        assert_eq!(found.map(|it| it.circle.fell_behind), expected, "{needs}");
+    }
+}
+
+#[test]
+fn the_locks_of_a_circle_outlast_the_mistake_until_the_borrower_pays() {
+    // They fall behind on day 7 and pay on day 107. The mistake is withdrawn on day 70.
+    let recovers = [
+        "cut_off.recovers_ppm=1000000",
+        "cut_off.recovers_after=100d",
+    ];
+    let [_, paid] = tallies(FLAGGED, &[&[MISTAKE, WITHDRAWN][..], &recovers].concat());
+    let days = |tally: &Tally| {
+        tally
+            .circle
+            .outlasted
+            .iter()
+            .map(|it| it / 86_400_000_000)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!((days(&paid), paid.circle.still_locked), (vec![37; 20], 0));
+
+    let [_, unpaid] = tallies(FLAGGED, &[MISTAKE, WITHDRAWN]);
+    assert_eq!(
+        (days(&unpaid), unpaid.circle.still_locked),
+        (vec![295; 20], 20)
+    );
+    // A restriction that was deserved begins no circle.
+    let [_, deserved] = tallies(FLAGGED, &[CURED]);
+    assert_eq!(
+        (deserved.circle.fell_behind, deserved.circle.added_locks()),
+        (20, 0)
+    );
+}
+
+#[test]
+fn somebody_who_has_caught_up_can_fall_behind_again() {
+    let twice = [
+        "cause.0.episodes=2",
+        "cause.0.every=100d",
+        "cause.0.withdrawn.after=20d",
+    ];
+    let [_, tally] = tallies(FLAGGED, &[&[MISTAKE, WITHDRAWN][..], &twice].concat());
+    assert_eq!(
+        (tally.circle.flags, tally.gain.induced_defaults),
+        ([40, 40, 0], 0)
+    );
 }
 
 #[test]
@@ -275,10 +361,7 @@ fn an_assumption_is_changed_only_where_it_is_modelled() {
             .map(Scenario::proof_stops_ppm)
     };
     assert_eq!(
-        proof_of(
-            "collective-lock",
-            &[APPLIES, "cause.0.applies.repays=never"]
-        ),
+        proof_of("deserved-locks", &[APPLIES, "cause.0.applies.repays=never"]),
         Some(7)
     );
     assert_eq!(proof_of("frozen-account", &[]), None);

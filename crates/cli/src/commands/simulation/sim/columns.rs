@@ -2,6 +2,7 @@
 
 use interlock_admin::exit::Failure;
 use interlock_sim::cascade::{Column, Scenario, Topic, column, known_columns};
+use interlock_sim_report::NET;
 use serde::{Deserialize, Serialize};
 
 /// The names of a benefit and of the cost that it is weighed against.
@@ -25,13 +26,14 @@ impl TradeOff {
     pub(super) fn of(scenario: &Scenario, modelled: &[&Column]) -> Self {
         // Lock days do not show what a policy does to applicants.
         let refusals = includes(modelled, "honest_refused").then_some("honest_refused");
-        match (scenario.effects, scenario.topic(), refusals) {
+        let without_net = match (scenario.effects, scenario.topic(), refusals) {
             // Not `wrongful_measures`, which counts a lock like a reduced limit.
             (Some(_), Topic::Locks, None) => Self::new("loss_prevented", "wrongful_days_elsewhere"),
             (Some(_), _, _) => Self::new("loss_prevented", "honest_refused"),
             (None, Topic::Locks, Some(cost)) => Self::new("contained", cost),
             (None, topic, _) => Self::basic(topic),
-        }
+        };
+        without_net.overridden(includes(modelled, NET).then_some(NET), None)
     }
 
     /// Replaces the defaults by the values of `--contained` and `--wrongful`.

@@ -12,9 +12,11 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::quoted;
 use interlock_i18n::{Language, msg};
 use interlock_sim::cascade::output::Row;
-use interlock_sim::cascade::scenario::Setting;
+use interlock_sim::cascade::scenario::{MAX_COMPARED, Setting};
 use interlock_sim::cascade::{Logged, Run, RunError, Runs, Scenario};
-use interlock_sim_report::{Inputs, Outcome, SimulationScope, all_assumptions, answer, html};
+use interlock_sim_report::{
+    Inputs, Outcome, SimulationScope, all_assumptions, answer, headline, html,
+};
 
 use super::directory::{Directory, check_unused};
 use super::manifest::{Make, Manifest};
@@ -25,9 +27,6 @@ use crate::gain::{laid_out, paragraph};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::{language, screen};
-
-/// The most policies of one comparison. The report has a colour for each.
-const MAX_POLICIES: usize = 8;
 
 /// Run a scenario under one or more policies: what sharing gains over acting alone, and who is harmed.
 ///
@@ -42,6 +41,7 @@ const MAX_POLICIES: usize = 8;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
+  interlock sim run collective-lock
   interlock sim run account-takeover --policy automatic --policy reviewed --html report.html
   interlock sim run one-platform-fault --set policy.measure.LOCK.rule.0.issuers=1
   interlock sim run herding --set policy.peer_receipts=ignore --reps 100 --out herding-ignore
@@ -50,7 +50,8 @@ pub(crate) struct SimRun {
     #[command(flatten)]
     args: RunArgs,
     /// Run under this policy instead of all the scenario's: a sample (`interlock policy show`), a
-    /// file, or "scenario" for its own. Repeat it to compare up to 8.
+    /// file, or "scenario" for its own. Repeat it to compare up to 8. Default: the scenario's
+    /// `compare`, or else its own.
     #[arg(long = "policy", value_name = "NAME|FILE")]
     policies: Vec<String>,
     /// Override a scenario setting, or a setting of every policy if the key starts with "policy.";
@@ -60,8 +61,8 @@ pub(crate) struct SimRun {
     /// Show every figure and assumption on a terminal too.
     #[arg(long)]
     all: bool,
-    /// Also vary how often proof stops a loss, how soon lenders notice, and how often they err
-    /// together. Implied by --html if the scenario has `[effects]`.
+    /// Also vary how often proof stops a loss, how soon lenders notice, how often they err together,
+    /// and how many borrowers depend on new credit. Implied by --html if the scenario has `[effects]`.
     #[arg(long)]
     sensitivity: bool,
     /// Write a self-contained report that draws the cascade to this new file.
@@ -75,9 +76,12 @@ pub(crate) struct SimRun {
     out: Option<PathBuf>,
 }
 
+/// A policy's name in the results, and what replaces the scenario's own.
+type NamedPolicy = (Option<String>, Option<Replacement>);
+
 /// The scenario under one policy.
 struct Variant {
-    /// The value of `--policy`.
+    /// The value of `--policy`, or the name of a policy that the scenario compares.
     name: Option<String>,
     /// Without the settings.
     plain: Scenario,
@@ -104,6 +108,7 @@ impl SimRun {
         let reps = self.args.reps(scenario);
         let scope = self.scope(scenario);
         let has_effects = scenario.effects.is_some();
+        let is_story = self.policies.is_empty() && variants.len() > 1;
         let per_seed: u64 = variants
             .iter()
             .map(|it| scope.runs_per_seed(&it.scenario))
@@ -130,7 +135,11 @@ impl SimRun {
 
         let shows_all = self.all || !screen::is_for_people();
         if !output.is_json() {
-            let mut report = answer(&outcomes);
+            let mut report = if is_story && !shows_all && !self.sensitivity {
+                headline(&outcomes)
+            } else {
+                answer(&outcomes)
+            };
             if shows_all {
                 report.assumptions = all_assumptions(&outcomes);
             }
@@ -175,9 +184,9 @@ impl SimRun {
     /// Reads every input, so that no mistake shows only after some runs.
     fn variants(&self) -> anyhow::Result<Vec<Variant>> {
         let count = self.policies.len();
-        if count > MAX_POLICIES {
+        if count > MAX_COMPARED {
             return Err(Failure::usage(format!(
-                "--policy: expected at most {MAX_POLICIES}, got {count}"
+                "--policy: expected at most {MAX_COMPARED}, got {count}"
             ))
             .into());
         }
@@ -185,8 +194,11 @@ impl SimRun {
             Replacement::check_settings(&self.settings)?;
         }
 
+        let source = Source::find(&self.args.scenario)?;
+        let policies = self.policies(&source)?;
+
         // An earlier comparison has its results in subdirectories.
-        if count > 0
+        if policies[0].0.is_some()
             && let Some(out) = &self.out
             && let Ok(earlier) = fs::read_dir(out)
         {
@@ -197,17 +209,10 @@ impl SimRun {
             }
         }
 
-        let source = Source::find(&self.args.scenario)?;
-        let names = self
-            .policies
-            .iter()
-            .map(Some)
-            .chain((count == 0).then_some(None));
-        let variant = |(number, name): (usize, Option<&String>)| {
-            let policy = Replacement::find(name.map_or(OWN, String::as_str))?;
-
-            let stem = if count > 1 {
-                name.and_then(|it| Path::new(it).file_stem())
+        let is_comparison = policies.len() > 1;
+        let variant = |(number, (name, policy)): (usize, &NamedPolicy)| {
+            let stem = if is_comparison {
+                name.as_ref().and_then(|it| Path::new(it).file_stem())
             } else {
                 None
             };
@@ -226,13 +231,32 @@ impl SimRun {
             let plain = source.read_under(policy.as_ref(), &[])?;
             let scenario = source.read_under(policy.as_ref(), &self.settings)?;
             Ok(Variant {
-                name: name.cloned(),
+                name: name.clone(),
                 plain,
                 scenario,
                 out,
             })
         };
-        (1..).zip(names).map(variant).collect()
+        (1..).zip(&policies).map(variant).collect()
+    }
+
+    /// Those of `--policy`, or else those that the scenario compares, or else its own.
+    fn policies(&self, source: &Source) -> anyhow::Result<Vec<NamedPolicy>> {
+        if !self.policies.is_empty() {
+            let find = |name: &String| Ok((Some(name.clone()), Replacement::find(name)?));
+            return self.policies.iter().map(find).collect();
+        }
+
+        let compared = source.read_under(None, &self.settings)?.compared;
+        let sets_own_policy = Replacement::check_settings(&self.settings).is_err();
+        if compared.is_empty() || sets_own_policy {
+            return Ok(vec![(None, None)]);
+        }
+        let named = |(name, text): (String, String)| {
+            let title = name.trim_end_matches(".toml").to_owned();
+            (Some(title), Some(Replacement { name, text }))
+        };
+        Ok(compared.into_iter().map(named).collect())
     }
 
     fn simulate(&self, variant: Variant, bar: &ProgressBar) -> anyhow::Result<(Report, Outcome)> {

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use interlock_admin::wording::printable;
-use interlock_report::gain::FEW_EVENTS;
+use interlock_report::gain::{FEW_EVENTS, Figure};
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Assumption;
 use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, Summary, row_columns};
-use interlock_sim_report::{COMPARED, FigureMean, Outcome, PairedRuns};
+use interlock_sim_report::{COMPARED, FigureMean, HEADLINE, Outcome, PairedRuns};
 use serde::Serialize;
 
 use crate::table::Table;
@@ -79,6 +79,18 @@ struct EstimateReport {
     value: f64,
     low: f64,
     high: f64,
+}
+
+impl MeanReport {
+    /// The same in a unit that is `divisor` times as large.
+    pub(super) fn divided(&self, divisor: f64) -> Self {
+        Self {
+            value: self.value / divisor,
+            low: self.low.map(|it| it / divisor),
+            high: self.high.map(|it| it / divisor),
+            few_events: self.few_events,
+        }
+    }
 }
 
 impl From<Estimate> for EstimateReport {
@@ -162,9 +174,10 @@ fn gain(runs: &PairedRuns) -> GainReport {
             difference,
         }
     };
-    COMPARED
-        .map(|figure| (figure.name(), runs.compare(figure.name()).map(comparison)))
-        .into()
+    let names = COMPARED.map(Figure::name).into_iter().chain(HEADLINE);
+    names
+        .map(|name| (name, runs.compare(name).map(comparison)))
+        .collect()
 }
 
 fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> VariationReport {
@@ -172,6 +185,7 @@ fn variation((assumption, runs): &(Assumption, Option<PairedRuns>)) -> Variation
         Assumption::ProofStopsPpm(value) => ("proof_stops_ppm", value),
         Assumption::NoticePercent(value) => ("notice_percent", value),
         Assumption::TogetherPpm(value) => ("together_ppm", value),
+        Assumption::DependentPpm(value) => ("defaults_ppm", value),
     };
     VariationReport {
         assumption,

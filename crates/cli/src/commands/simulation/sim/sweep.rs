@@ -29,8 +29,8 @@ use crate::output::Output;
 /// Each --set gives a key and its values: a list (1,2,3) or an inclusive range FROM:TO:STEP.
 /// Corresponding runs at all points use the same borrowers and random draws. Rows are written
 /// incrementally, so an interrupted sweep resumes when restarted with the same arguments.
-/// --frontier shows the Pareto-optimal points: those where no other point contains more risk at the
-/// same or lower cost.
+/// --frontier shows the Pareto-optimal points: those where no other point has a higher benefit at
+/// the same or a lower cost. The benefit is the net: the losses prevented, less those caused.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -54,7 +54,7 @@ pub(crate) struct Sweep {
     #[arg(long)]
     frontier: bool,
     /// The benefit, whose mean is maximised: any figure in docs/reference/figures.md. Default: the
-    /// share of losses prevented.
+    /// net, or the share of losses prevented if the scenario has no `[cut_off]`.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
     /// The cost, whose mean is minimised: any figure in docs/reference/figures.md, which also lists
@@ -116,7 +116,7 @@ impl Sweep {
         bar.finish_and_clear();
 
         parquet(&self.out, &keys, &files.main.rows)?;
-        let mut report = SweepReport::of(&files, &weighed);
+        let mut report = SweepReport::of(&files, &weighed, &modelled);
         if self.frontier {
             report.mark_frontier();
         }

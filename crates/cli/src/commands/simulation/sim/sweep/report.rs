@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use interlock_report::gain::FEW_EVENTS;
-use interlock_sim::cascade::{Point, best, points};
+use interlock_sim::cascade::output::Row;
+use interlock_sim::cascade::{Column, Point, Value, best, points};
+use interlock_sim_report::{HEADLINE, NET};
 use serde::Serialize;
 
-use super::super::columns::TradeOff;
+use super::super::columns::{TradeOff, includes};
 use super::super::summary::{MeanReport, number};
 use super::files::SweepFiles;
 use crate::table::Table;
@@ -19,6 +21,8 @@ const COSTS: [&str; 5] = [
     "induced_defaults",
     "good_troubled",
 ];
+
+const HOURS_PER_DAY: f64 = 24.0;
 
 /// What a finished sweep prints.
 pub(super) struct SweepReport<'a> {
@@ -37,7 +41,7 @@ pub(super) struct PointReport<'a> {
     best: Option<bool>,
     contained_column: &'a str,
     wrongful_column: &'a str,
-    /// The two figures, by name.
+    /// The two figures, and those of the net that are modelled, by name.
     gain: BTreeMap<&'a str, FigureReport>,
 }
 
@@ -46,10 +50,13 @@ pub(super) struct PointReport<'a> {
 struct FigureReport {
     alone: Option<MeanReport>,
     sharing: Option<MeanReport>,
+    /// Taken run by run, for the figures of the net.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    difference: Option<MeanReport>,
 }
 
 impl<'a> SweepReport<'a> {
-    pub(super) fn of(files: &SweepFiles, weighed: &'a TradeOff) -> Self {
+    pub(super) fn of(files: &SweepFiles, weighed: &'a TradeOff, modelled: &[&Column]) -> Self {
         let [sharing, sharing_events, alone, alone_events] = [
             &files.sharing,
             &files.sharing_events,
@@ -57,12 +64,22 @@ impl<'a> SweepReport<'a> {
             &files.alone_events,
         ]
         .map(|file| points(&file.rows));
+        let differences = points(&differences(files));
+        let mut headline = Vec::new();
+        if includes(modelled, NET) {
+            headline.extend(HEADLINE.into_iter().filter(|it| includes(modelled, it)));
+        }
         let contained = weighed.contained.as_str();
         let wrongful = weighed.wrongful.as_str();
         let report = |(index, point): (usize, &Point)| {
             let figure = |name: &str| FigureReport {
                 alone: estimate(alone.get(index), alone_events.get(index), name),
                 sharing: estimate(Some(point), sharing_events.get(index), name),
+                difference: if headline.contains(&name) {
+                    estimate(differences.get(index), sharing_events.get(index), name)
+                } else {
+                    None
+                },
             };
             PointReport {
                 set: point.settings.iter().map(ToString::to_string).collect(),
@@ -73,8 +90,10 @@ impl<'a> SweepReport<'a> {
                 contained_column: contained,
                 wrongful_column: wrongful,
                 gain: [contained, wrongful]
+                    .into_iter()
+                    .chain(headline.iter().copied())
                     .map(|name| (name, figure(name)))
-                    .into(),
+                    .collect(),
             }
         };
         Self {
@@ -102,14 +121,51 @@ impl<'a> SweepReport<'a> {
             contained,
             wrongful,
         } = self.weighed;
-        let mut lines = vec![
+        let mut lines = self.net();
+        lines.extend([
             self.table().to_string(),
             format!("(contained: {contained}, wrongful: {wrongful}; means over runs)"),
             "alone: the preceding figure if lenders do not share".to_owned(),
             format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
-        ];
+        ]);
         lines.extend(self.other_costs());
         lines
+    }
+
+    /// Each point's net and what it is made of, and the point with the highest one.
+    fn net(&self) -> Vec<String> {
+        let net = |point: &PointReport<'_>| Some(point.gain.get(NET)?.sharing.as_ref()?.value);
+        let nets = self.points.iter().filter_map(|it| Some((it, net(it)?)));
+        let Some((highest, _)) = nets.rev().max_by(|one, other| one.1.total_cmp(&other.1)) else {
+            let why = "There is no net, because the scenario has no [cut_off].";
+            return vec![why.to_owned(), String::new()];
+        };
+
+        let figures = [
+            "prevented",
+            "caused",
+            "net",
+            "over alone",
+            "locks",
+            "outlasted",
+        ];
+        let mut table = Table::new(&[&["point"][..], &figures].concat()).right(&figures);
+        for point in &self.points {
+            let [prevented, caused, net, locks, outlasted] =
+                HEADLINE.map(|name| point.gain.get(name)?.sharing.as_ref());
+            let over_alone = point.gain[NET].difference.as_ref();
+            let days = outlasted.map(|it| it.divided(HOURS_PER_DAY));
+            let means = [prevented, caused, net, over_alone, locks, days.as_ref()];
+            let cells = means.map(|mean| mean.map_or_else(|| "-".to_owned(), cell));
+            table.row([point.set.join(" ")].into_iter().chain(cells));
+        }
+        vec![
+            table.to_string(),
+            "net: the losses prevented, less those caused; over alone: less the net without sharing".to_owned(),
+            "locks: those that wrongful locks caused in turn; outlasted: their median days after the mistake".to_owned(),
+            format!("The highest mean net is at {}.", highest.set.join(" ")),
+            String::new(),
+        ]
     }
 
     fn table(&self) -> Table {
@@ -148,6 +204,20 @@ impl<'a> SweepReport<'a> {
             "A point that is ruled out does less harm by --wrongful {cost}."
         ))
     }
+}
+
+/// Each run's figures with sharing, less those of acting alone.
+fn differences(files: &SweepFiles) -> Vec<Row> {
+    let less = |(sharing, alone): (&Value, &Value)| match sharing.number().zip(alone.number()) {
+        Some((sharing, alone)) => Value::Real(sharing - alone),
+        None => Value::Missing,
+    };
+    let runs = files.sharing.rows.iter().zip(&files.alone.rows);
+    runs.map(|(sharing, alone)| Row {
+        values: sharing.values.iter().zip(&alone.values).map(less).collect(),
+        ..sharing.clone()
+    })
+    .collect()
 }
 
 fn mean(point: &Point, name: &str) -> Option<f64> {

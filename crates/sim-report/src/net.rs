@@ -1,0 +1,102 @@
+//! The net: what measures prevent, less what they cause. Every answer begins with it.
+
+use interlock_i18n::{Message, msg};
+use interlock_report::gain::{FEW_EVENTS, Table};
+use interlock_sim::cascade::Topic;
+
+use crate::samples::{FELL_BEHIND, FigureSamples, LOCKED_ELSEWHERE};
+use crate::tables::cell;
+use crate::{FigureMean, HEADLINE, NET, Outcome};
+
+/// Whether sharing pays under one policy, or `None` if the losses that it causes are not modelled.
+pub(crate) fn verdict(outcome: &Outcome) -> Option<Message> {
+    let [_, _, net] = outcome.stated.compare(NET)?;
+    let policy = outcome.name();
+    let value = net.signed(net.value);
+    let Some((low, high)) = net.interval else {
+        return Some(msg!(sim_net_one_run, policy, value));
+    };
+
+    let is_gain = low > 0.0;
+    let is_loss = high < 0.0;
+    let [low, high] = [low, high].map(|it| net.signed(it));
+    Some(if is_gain {
+        msg!(sim_net_gain, policy, value, low, high)
+    } else if is_loss {
+        msg!(sim_net_loss, policy, value, low, high)
+    } else {
+        msg!(sim_net_unclear, policy, value, low, high)
+    })
+}
+
+/// The net beside what it is made of, with a column for acting alone and one for each policy.
+pub(crate) fn table(outcomes: &[Outcome]) -> Table {
+    let scenario = &outcomes[0].scenario;
+    let [prevented, caused, net, locks, outlasted] = HEADLINE;
+    let money = [
+        (msg!(sim_losses_prevented), prevented),
+        (msg!(sim_losses_caused), caused),
+        (msg!(sim_net), net),
+    ];
+    let mut circle = Vec::new();
+    let mut notes = Vec::new();
+    if scenario.cut_off.is_some() && scenario.topic() == Topic::Locks {
+        circle.extend([
+            (msg!(sim_wrongly_locked_elsewhere), LOCKED_ELSEWHERE),
+            (msg!(sim_fell_behind), FELL_BEHIND),
+            (msg!(sim_circle_locks), locks),
+            (msg!(sim_circle_outlasted), outlasted),
+        ]);
+        notes.push(msg!(sim_note_circle));
+    }
+
+    let cells = |samples: &FigureSamples, difference: Message| -> Vec<Message> {
+        let of = |(_, column): &(Message, &str)| cell(samples, column);
+        let money = money.iter().map(of).chain([difference]);
+        money.chain(circle.iter().map(of)).collect()
+    };
+    let mut titles = Vec::new();
+    let mut columns = Vec::new();
+    for outcome in outcomes {
+        // Lenders that act alone apply the policy to their own flags, which seldom makes a difference.
+        let alone = cells(&outcome.stated.alone, Message::verbatim(""));
+        if !columns.contains(&alone) {
+            titles.push(if columns.is_empty() {
+                msg!(gain_alone)
+            } else {
+                msg!(
+                    gain_labelled,
+                    label = msg!(gain_alone),
+                    value = outcome.title()
+                )
+            });
+            columns.push(alone);
+        }
+
+        let difference = outcome.stated.compare(NET).map(|it| it[2]);
+        let difference =
+            difference.map_or_else(|| msg!(sim_not_modelled), FigureMean::difference_cell);
+        titles.push(match outcomes {
+            [_] => msg!(gain_sharing),
+            _ => outcome.title(),
+        });
+        columns.push(cells(&outcome.stated.sharing, difference));
+    }
+
+    let label = |(label, _): &(Message, &str)| label.clone();
+    let labels = money.iter().map(label).chain([msg!(sim_net_difference)]);
+    let rows = labels
+        .chain(circle.iter().map(label))
+        .enumerate()
+        .map(|(row, label)| (label, columns.iter().map(|it| it[row].clone()).collect()));
+
+    let runs = outcomes[0].runs;
+    notes.extend((runs > 1).then(|| msg!(sim_note_runs, runs)));
+    notes.push(msg!(gain_note_few_events, events = FEW_EVENTS));
+    Table {
+        heading: msg!(sim_net_heading),
+        titles,
+        rows: rows.collect(),
+        notes,
+    }
+}

@@ -27,7 +27,7 @@ resolve_paths
 # Dependencies take minutes to build: one directory outside the checkout serves every clone.
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/interlock/target}
 # The program that scripts run: the development build, unless the environment names another.
-export INTERLOCK=${INTERLOCK:-$CARGO_TARGET_DIR/debug/interlock}
+[ -n "${INTERLOCK:-}" ] || export INTERLOCK=$CARGO_TARGET_DIR/debug/interlock INTERLOCK_DEFAULT=$CARGO_TARGET_DIR/debug/interlock
 profile=dev portable=no BUILD_DIR=$CARGO_TARGET_DIR/debug
 
 say() { printf '%s\n' "$*" >&2; }
@@ -408,9 +408,9 @@ build_forward() (
     fi
 )
 
-# Builds the program, unless INTERLOCK names another than the development build.
+# Builds the program, unless the caller has named one in INTERLOCK.
 build_unless_given() {
-    if [ "$INTERLOCK" = "$CARGO_TARGET_DIR/debug/interlock" ]; then build; else need_program; fi
+    if [ "$INTERLOCK" = "${INTERLOCK_DEFAULT:-}" ]; then build; else need_program; fi
 }
 
 # build [PACKAGE]...: builds the program, and the binaries of these packages, into $BUILD_DIR.

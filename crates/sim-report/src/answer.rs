@@ -38,7 +38,8 @@ pub fn headline(outcomes: &[Outcome]) -> Report {
         runs @ 2..=4 => vec![msg!(sim_few_runs, runs)],
         _ => Vec::new(),
     };
-    if scenario.effects.is_none() && scenario.topic() == Topic::Locks {
+    if scenario.effects.is_none() && scenario.cut_off.is_none() && scenario.topic() == Topic::Locks
+    {
         warnings.push(msg!(sim_only_spread));
     }
 

@@ -22,4 +22,4 @@ pub use answer::{answer, headline};
 pub use assumptions::all_assumptions;
 pub use html::{Inputs, html};
 pub use outcome::{Outcome, SimulationScope};
-pub use samples::{COMPARED, FigureMean, HEADLINE, NET, PairedRuns};
+pub use samples::{COMPARED, FigureMean, HEADLINE, PairedRuns};

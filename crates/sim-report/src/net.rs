@@ -2,11 +2,11 @@
 
 use interlock_i18n::{Message, msg};
 use interlock_report::gain::{FEW_EVENTS, Table};
-use interlock_sim::cascade::Topic;
+use interlock_sim::cascade::{NET, Topic};
 
 use crate::samples::{FELL_BEHIND, FigureSamples, LOCKED_ELSEWHERE};
 use crate::tables::cell;
-use crate::{FigureMean, HEADLINE, NET, Outcome};
+use crate::{FigureMean, HEADLINE, Outcome};
 
 /// Whether sharing pays under one policy, or `None` if the losses that it causes are not modelled.
 pub(crate) fn verdict(outcome: &Outcome) -> Option<Message> {

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use interlock_report::gain::Figure;
-use interlock_sim::cascade::{Column, GENERATIONS, Run, RunError, Runs, Scenario, Summary, column};
+use interlock_sim::cascade::{
+    Column, GENERATIONS, NET, Run, RunError, Runs, Scenario, Summary, column,
+};
 
 /// The figures that are compared between acting alone and sharing.
 pub const COMPARED: [Figure; 6] = [
@@ -16,8 +18,6 @@ pub const COMPARED: [Figure; 6] = [
 ];
 
 const AMOUNT_PREVENTED: &str = "amount_prevented";
-/// The losses prevented, less those caused.
-pub const NET: &str = "net_amount";
 /// The columns with which every result begins: the losses prevented, the losses caused and the net, then
 /// the locks that wrongful ones caused in turn, and how long they outlasted the mistake.
 pub const HEADLINE: [&str; 5] = [

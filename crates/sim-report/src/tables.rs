@@ -3,13 +3,13 @@
 use interlock_i18n::{Message, msg};
 use interlock_record::Measure;
 use interlock_report::gain::{Figure, Row, Table};
-use interlock_sim::cascade::Topic;
 use interlock_sim::cascade::scenario::Assumption;
+use interlock_sim::cascade::{NET, Topic};
 
 use crate::answer::joined;
 use crate::assumptions::percent;
 use crate::samples::{BY_GENERATION, FigureSamples, LOCKED_ELSEWHERE};
-use crate::{COMPARED, FigureMean, NET, Outcome, PairedRuns};
+use crate::{COMPARED, FigureMean, Outcome, PairedRuns};
 
 pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     let rows = |outcome: &Outcome| {

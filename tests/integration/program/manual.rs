@@ -187,6 +187,15 @@ fn the_stacking_guide_has_the_simulated_cost_to_regulars() {
     }
 }
 
+#[test]
+#[ignore = "slow: runs in `scripts/test full`"]
+fn the_simulation_guide_has_the_net_by_the_share_of_dependent_borrowers() {
+    let guide = root().join("docs/guides/simulation.md");
+    let guide = fs::read_to_string(guide).expect("the page exists");
+    let table = run_gains(&["dependent", "--seed=9001", "--reps=100"]);
+    assert!(guide.contains(&table), "{table}");
+}
+
 fn run_gains(arguments: &[&str]) -> String {
     let mut command = std::process::Command::new(root().join("scripts/gains"));
     command.env("INTERLOCK", crate::support::node::PROGRAM);

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Span, Time};
 
-use super::circle_tally::CircleTally;
+use super::circle_tally::{CircleTally, is_circle};
 use super::draw::{Stream, dice, happens};
 use super::enforcement::measure_at;
 use super::feedback::NoConvergence;
@@ -88,6 +88,10 @@ impl Fate {
             return Ok(without_arrears);
         };
         fate.circle = CircleTally::of(&dependent, world.scenario, &without_arrears, &fate);
+        // Reviewers have seen true arrears. But what rests on a wrongful restriction is counted as wrongful too.
+        if is_circle(&without_arrears.plan, &fate.plan) {
+            fate.plan.truths = without_arrears.plan.truths;
+        }
         Ok(fate)
     }
 

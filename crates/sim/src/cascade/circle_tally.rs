@@ -7,7 +7,7 @@
 use interlock_record::{Measure, Span, Time};
 
 use super::circle::{Dependent, Fate};
-use super::plan::{Arrears, Plan, Rightness};
+use super::plan::Plan;
 use super::scenario::Scenario;
 use super::tally::spans;
 
@@ -16,7 +16,7 @@ pub const GENERATIONS: usize = 3;
 /// A lock that grows by less may differ only in its platform's delays, which are drawn for each decision.
 const LEAST_ADDED: Span = Span::from_days(1);
 
-/// The figures of a run. A *circle* is the story of a borrower who falls behind because of a mistake.
+/// The figures of a run. A *circle* is the story of a borrower whom a wrongful restriction makes fall behind.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CircleTally {
     /// People who fell behind because of a restriction, whether they deserved it or not.
@@ -50,7 +50,7 @@ impl CircleTally {
             flags_on_arrears: plan.flags().filter(|(act, _)| act.is_caused).count() as u64,
             ..Self::default()
         };
-        if !is_mistake(&without.plan, plan.arrears[0]) {
+        if !is_circle(&without.plan, plan) {
             return tally;
         }
 
@@ -112,13 +112,10 @@ impl CircleTally {
     }
 }
 
-/// Whether the borrower had a mistaken flag when it fell behind, and deserved no restriction.
-fn is_mistake(plan: &Plan, Arrears { from, .. }: Arrears) -> bool {
-    let mut earlier = plan
-        .flags()
-        .filter(|(act, _)| act.placed.position.time <= from);
-    plan.deserves(from) < Measure::ReduceLimit
-        && earlier.any(|(_, truth)| truth.rightness == Rightness::Mistaken)
+/// Whether the borrower of `plan` deserved no restriction when it first fell behind. `without` lacks the arrears.
+pub(super) fn is_circle(without: &Plan, plan: &Plan) -> bool {
+    let first = plan.arrears.first();
+    first.is_some_and(|it| without.deserves(it.from) < Measure::ReduceLimit)
 }
 
 /// When a lock first leaves the times in `anyway`, which are in order, for at least [`LEAST_ADDED`].

@@ -50,7 +50,7 @@ pub use plan::{Act, Arrears, Draw, FlagTruth, Plan, Rightness, Truth, tag};
 pub use play::{Announced, Answer, Decided, Line, Play};
 pub use points::{Point, best, points};
 pub use row::{
-    Column, Value, all_columns, column, columns, known_columns, row_columns, scenario_columns,
+    Column, NET, Value, all_columns, column, columns, known_columns, row_columns, scenario_columns,
 };
 pub use run::{Logged, Run, RunError, Runs, SweepError, SweepRows, sweep as run_sweep};
 pub use scenario::{Scenario, Topic};

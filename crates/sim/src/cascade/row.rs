@@ -11,6 +11,8 @@ mod harm;
 mod loans;
 mod locks;
 
+pub use circle::NET;
+
 /// One value of a row.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Value {
@@ -159,9 +161,9 @@ pub fn scenario_columns(scenario: &Scenario) -> impl Iterator<Item = &'static Co
         .chain(circle::COLUMNS)
 }
 
-/// The columns of a scenario's rows. Without `[effects]`, it has only the basic ones and those of any regulars.
+/// The columns of a scenario's rows. Without `[effects]` or `[cut_off]`, it has only the basic ones and those of any regulars.
 pub fn row_columns(scenario: &Scenario) -> Vec<&'static Column> {
-    if scenario.effects.is_some() {
+    if scenario.effects.is_some() || scenario.cut_off.is_some() {
         scenario_columns(scenario).collect()
     } else {
         let basic = columns(scenario.topic()).iter();

@@ -39,7 +39,7 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
     let most = |values: &mut dyn Iterator<Item = f64>| values.fold(0.0, f64::max).max(1e-9) * 1.1;
     let x = most(&mut places.iter().map(|(_, x, _)| x.high));
     let y = most(&mut places.iter().map(|(_, _, y)| y.high));
-    let bottom = bottom(places.iter().map(|(_, _, y)| y));
+    let bottom = bottom(contained, places.iter().map(|(_, _, y)| y));
     let best = best(points, contained, wrongful);
 
     sheet(|sheet| {

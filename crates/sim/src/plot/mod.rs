@@ -20,7 +20,7 @@ use plotters::coord::Shift;
 use plotters::drawing::DrawingArea;
 use plotters::prelude::{IntoDrawingArea, SVGBackend, WHITE};
 
-use crate::cascade::{Estimate, column};
+use crate::cascade::{Estimate, NET, column};
 
 /// Why there is no picture.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -87,10 +87,12 @@ fn short(number: f64) -> String {
     }
 }
 
-/// Where an axis of these means begins: at 0, unless one is negative, as a net can be.
-fn bottom<'a>(means: impl Iterator<Item = &'a Estimate>) -> f64 {
-    let negative = means.filter(|it| it.value < 0.0);
-    negative.map(|it| it.low).fold(0.0, f64::min) * 1.1
+/// Where the axis of a column's means begins: at 0, unless it is the net and an interval reaches below that.
+fn bottom<'a>(column: &str, means: impl Iterator<Item = &'a Estimate>) -> f64 {
+    if column != NET {
+        return 0.0;
+    }
+    means.map(|it| it.low).fold(0.0, f64::min) * 1.1
 }
 
 /// The unit of a column.

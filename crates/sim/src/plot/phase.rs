@@ -80,7 +80,7 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
     }
 
     let top = found.iter().map(|(_, mean)| mean.high).fold(1e-9, f64::max) * 1.1;
-    let bottom = bottom(found.iter().map(|(_, mean)| mean));
+    let bottom = bottom(column, found.iter().map(|(_, mean)| mean));
     let last = (axis.1.len() - 1) as f64;
     let names: Vec<(f64, String)> = axis
         .1
@@ -133,6 +133,7 @@ fn field(
     }
 
     let most = found.iter().map(|(.., value)| *value).fold(1e-9, f64::max);
+    let least = found.iter().map(|(.., value)| *value).fold(0.0, f64::min);
     let left = 170;
     let top = 60;
     let right = pixels(SIZE.0) - 30;
@@ -163,7 +164,7 @@ fn field(
                     edge(top, bottom, row + 1, rows),
                 ),
             ];
-            let share = value.max(0.0) / most;
+            let share = (value - least) / (most - least);
             sheet.draw(&Rectangle::new(
                 corners,
                 BLACK.mix(share * DARKEST).filled(),

@@ -30,6 +30,7 @@ fn more_dependent_borrowers_bring_more_flags_locks_and_losses() {
             locks,
             tally.circle.added_locks(),
             tally.gain.induced_amount,
+            u64::try_from(tally.wrongful_micros).expect("it is less than a million years"),
         ]
     });
     for pair in figures.windows(2) {

@@ -2,6 +2,9 @@
 
 use super::{Column, HOUR_MICROS, Scenario, Topic, Value, scaled};
 
+/// The column of the losses prevented, less those caused.
+pub const NET: &str = "net_amount";
+
 macro_rules! circle {
     ($name:literal, $unit:literal, $about:literal, |$circle:ident| $count:expr) => {
         Column::new($name, $unit, $about, |tally, _| {
@@ -15,7 +18,7 @@ macro_rules! circle {
 #[expect(clippy::cast_precision_loss, reason = "amounts are only averaged")]
 pub(super) const COLUMNS: &[Column] = &[
     Column::new(
-        "net_amount",
+        NET,
         "currency",
         "the losses prevented, less the losses caused",
         |tally, _| Value::Real(tally.gain.prevented as f64 - tally.gain.induced_amount as f64),

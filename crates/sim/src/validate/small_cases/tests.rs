@@ -278,6 +278,17 @@ fn the_locks_of_a_circle_outlast_the_mistake_until_the_borrower_pays() {
         (days(&unpaid), unpaid.circle.still_locked),
         (vec![295; 20], 20)
     );
+    assert_eq!(unpaid.persons_still_locked, 20);
+
+    // A policy that overreacts to a true flag begins a circle too.
+    let mild = "cause.0.stages=[{severity='HIGH',applied='REVIEW',deserves='REVIEW'}]";
+    let harsh = [
+        "policy.skin_in_game=false",
+        "policy.measure.REDUCE_LIMIT.rule.0.points=45",
+    ];
+    let settings = [&[mild, CURED, "cut_off.needs_ppm=1000000"][..], &harsh].concat();
+    assert_eq!(tallies(FLAGGED, &settings)[1].circle.added_locks(), 20);
+
     // A restriction that was deserved begins no circle.
     let [_, deserved] = tallies(FLAGGED, &[CURED]);
     assert_eq!(

@@ -1,8 +1,7 @@
 //! Which figures a sweep or a plot weighs: those that were named, or the scenario's defaults.
 
 use interlock_admin::exit::Failure;
-use interlock_sim::cascade::{Column, Scenario, Topic, column, known_columns};
-use interlock_sim_report::NET;
+use interlock_sim::cascade::{Column, NET, Scenario, Topic, column, known_columns};
 use serde::{Deserialize, Serialize};
 
 /// The names of a benefit and of the cost that it is weighed against.

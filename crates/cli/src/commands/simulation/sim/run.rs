@@ -108,7 +108,7 @@ impl SimRun {
         let reps = self.args.reps(scenario);
         let scope = self.scope(scenario);
         let has_effects = scenario.effects.is_some();
-        let is_story = self.policies.is_empty() && variants.len() > 1;
+        let is_story = self.policies.is_empty() && variants[0].name.is_some();
         let per_seed: u64 = variants
             .iter()
             .map(|it| scope.runs_per_seed(&it.scenario))

@@ -93,7 +93,9 @@ impl Sweep {
         self.check_modelled(first.topic(), &modelled)?;
         let weighed = TradeOff::of(&first, &modelled)
             .overridden(self.contained.as_deref(), self.wrongful.as_deref());
-        let is_basic = first.effects.is_none() && weighed.check(&row_columns(&first)).is_ok();
+        let is_basic = first.effects.is_none()
+            && first.cut_off.is_none()
+            && weighed.check(&row_columns(&first)).is_ok();
         manifest.trade_off = (!is_basic).then(|| weighed.clone());
         let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
 

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use interlock_report::gain::FEW_EVENTS;
 use interlock_sim::cascade::output::Row;
-use interlock_sim::cascade::{Column, Point, Value, best, points};
-use interlock_sim_report::{HEADLINE, NET};
+use interlock_sim::cascade::{Column, NET, Point, Value, best, points};
+use interlock_sim_report::HEADLINE;
 use serde::Serialize;
 
 use super::super::columns::{TradeOff, includes};
@@ -50,7 +50,7 @@ pub(super) struct PointReport<'a> {
 struct FigureReport {
     alone: Option<MeanReport>,
     sharing: Option<MeanReport>,
-    /// Taken run by run, for the figures of the net.
+    /// Taken run by run, and only for the net.
     #[serde(skip_serializing_if = "Option::is_none")]
     difference: Option<MeanReport>,
 }
@@ -75,7 +75,7 @@ impl<'a> SweepReport<'a> {
             let figure = |name: &str| FigureReport {
                 alone: estimate(alone.get(index), alone_events.get(index), name),
                 sharing: estimate(Some(point), sharing_events.get(index), name),
-                difference: if headline.contains(&name) {
+                difference: if name == NET {
                     estimate(differences.get(index), sharing_events.get(index), name)
                 } else {
                     None
@@ -162,7 +162,7 @@ impl<'a> SweepReport<'a> {
         vec![
             table.to_string(),
             "net: the losses prevented, less those caused; over alone: less the net without sharing".to_owned(),
-            "locks: those that wrongful locks caused in turn; outlasted: their median days after the mistake".to_owned(),
+            "locks: those that wrongful locks caused in turn; outlasted: their median days after the retraction".to_owned(),
             format!("The highest mean net is at {}.", highest.set.join(" ")),
             String::new(),
         ]

@@ -204,7 +204,7 @@ fn sharing_is_called_a_gain_only_if_the_whole_interval_of_the_net_is_above_zero(
     // Sharing prevents about 500 more, and causes ten defaults.
     for (amount, reps, verdict) in [
         ("7", 20, "is a net gain"),
-        ("50", 20, "may or may not pay"),
+        ("44", 20, "may or may not pay"),
         ("200", 20, "is a net loss"),
         ("7", 1, "may be chance"),
     ] {

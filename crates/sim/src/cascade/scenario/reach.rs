@@ -3,7 +3,7 @@
 use interlock_record::Measure;
 use interlock_rules::policy::Policy;
 
-use super::{Cause, Scenario};
+use super::{Cause, Scenario, Topic};
 
 impl Scenario {
     /// An upper bound on the measures at a platform that has not flagged the borrower itself.
@@ -27,7 +27,9 @@ impl Scenario {
         let supported = if self.counts_receipts() {
             Some(Measure::Close)
         } else {
-            let has_arrears = self.cut_off.as_ref().is_some_and(|it| it.defaults_ppm > 0);
+            // Applicants have no accounts on which they could fall behind.
+            let has_arrears = self.topic() == Topic::Locks
+                && self.cut_off.as_ref().is_some_and(|it| it.defaults_ppm > 0);
             let count = self.causes.len() + usize::from(has_arrears);
             self.all_causes()
                 .take(count)

@@ -7,6 +7,7 @@ use crate::cascade::{GainTally, SHIPPED, Shipped};
 const UPHELD: &str = "cause.0.disputed={share_ppm=1000000,after='65d',answered_ppm=1000000,answer='5d',upheld_ppm=1000000}";
 const WITHDRAWN: &str = "cause.0.withdrawn={share_ppm=1000000,after='70d',cause='ERROR'}";
 const CURED: &str = "cause.0.cured={share_ppm=1000000,after='70d',kind='REPAID'}";
+const INDEPENDENT: &str = "cut_off.defaults_ppm=0";
 const APPLIES: &str = "cause.0.applies={lenders=1,amount=100,repays='30d'}";
 
 fn tallies(text: &str, settings: &[&str]) -> [Tally; 2] {
@@ -36,7 +37,10 @@ fn monthly_reports_end_with_their_reason() {
         CURED,
         "cause.0.recalled={at='70d',cause='ERROR'}",
     ] {
-        for tally in tallies(FLAGGED, &[DRAWS, "cause.0.draws.within=71d", MONTHLY, end]) {
+        for tally in tallies(
+            FLAGGED,
+            &[DRAWS, "cause.0.draws.within=71d", MONTHLY, INDEPENDENT, end],
+        ) {
             assert_eq!((tally.flags, tally.gain.prevented), (3 * 20, 0), "{end}");
         }
     }
@@ -150,7 +154,7 @@ fn only_people_who_would_have_paid_default_and_only_after_an_unbroken_period() {
         ),
         (&[MISTAKE, "horizon=6d"], 0),
         (&[MISTAKE, "horizon=8d"], 20),
-        (&[MISTAKE, "cut_off.defaults_ppm=0"], 0),
+        (&[MISTAKE, INDEPENDENT], 0),
         (&[CURED], 20),
         (&[DRAWS, "cause.0.reason=FRAUD_SUSPECTED"], 0),
         (&[MISTAKE, APPLIES, "platforms.count=1"], 20),
@@ -401,7 +405,7 @@ fn contradictory_or_unbounded_settings_are_refused() {
         (
             FLAGGED,
             &[daily, "horizon=10000d", TWO_LENDERS, TOGETHER],
-            "got 80016",
+            "got 82744",
         ),
         (
             FLAGGED,

@@ -129,6 +129,9 @@ impl<'a> SweepReport<'a> {
             format!("±: 95% interval, given two or more runs; †: fewer than {FEW_EVENTS} events"),
         ]);
         lines.extend(self.other_costs());
+        if !self.points[0].gain.contains_key(NET) {
+            lines.push("There is no net, because the scenario has no [cut_off].".to_owned());
+        }
         lines
     }
 
@@ -137,8 +140,7 @@ impl<'a> SweepReport<'a> {
         let net = |point: &PointReport<'_>| Some(point.gain.get(NET)?.sharing.as_ref()?.value);
         let nets = self.points.iter().filter_map(|it| Some((it, net(it)?)));
         let Some((highest, _)) = nets.rev().max_by(|one, other| one.1.total_cmp(&other.1)) else {
-            let why = "There is no net, because the scenario has no [cut_off].";
-            return vec![why.to_owned(), String::new()];
+            return Vec::new();
         };
 
         let figures = [

@@ -9,6 +9,7 @@ sim_setting =
     { $name }：模拟 { $lenders }、{ $count ->
        *[other] { $borrowers } 名借款人
     }，为期 { $horizon }。
+sim_about = 场景说明：{ $about }。
 sim_flagged = 各机构共报送 { $people }，其中 { $mistaken } 人属于误报。
 sim_changed = 已修改的设置：{ $settings }。
 sim_overlaid = 部分机构在各套规则之外另有本机构的规定。
@@ -18,9 +19,12 @@ sim_own_title = 场景自带规则
 sim_dependent = 假设 { $share } 的借款人依靠新的借款还款。
 sim_only_spread = 本场景没有 [effects]，因此只展示锁定如何扩散，不能说明共享的收益。
 sim_no_net = 本场景未模拟受限造成的损失，因此没有净额。如需净额，请添加 [cut_off]。
-sim_net_gain = 采用“{ $policy }”时，共享带来净收益：{ $value }（95% 置信区间：{ $low } 至 { $high }）。
-sim_net_loss = 采用“{ $policy }”时，共享造成净损失：{ $value }（95% 置信区间：{ $low } 至 { $high }）。
-sim_net_unclear = 采用“{ $policy }”时，无法确定共享是否划算：{ $value }（95% 置信区间：{ $low } 至 { $high }）。
+sim_interval = { $value }（95% 置信区间：{ $low } 至 { $high }）
+sim_net_gain = 采用“{ $policy }”时，共享比单独行动带来净收益：{ $amount }。
+sim_net_better = 采用“{ $policy }”时，共享优于单独行动：{ $amount }，但限制措施造成的损失仍可能大于其避免的损失。
+sim_net_worse = 采用“{ $policy }”时，共享不如单独行动：{ $amount }。
+sim_net_unclear = 采用“{ $policy }”时，无法确定共享是否优于单独行动：{ $amount }。
+sim_net_same = 采用“{ $policy }”时，共享不改变净额。
 sim_net_one_run = 采用“{ $policy }”时，本次模拟中共享使净额变动 { $value }，这可能只是随机波动。
 sim_result_locks = 采用“{ $policy }”时，其他机构对 { $rightly }正确采取了“{ $watch }”或更严格的措施，对 { $wrongly } 人错误采取了此类措施。
 sim_result_milder = 另有 { $people }被错误采取了“{ $measures }”。
@@ -56,7 +60,7 @@ sim_circle_locks = 错误锁定引发的锁定
 sim_circle_outlasted = 误报撤回后仍持续
 sim_circle_generations = 循环中的锁定（第 0 / 1 / 2 代）
 sim_circle_still_locked = 期末仍有此类锁定的人数
-sim_note_circle = 借款人因受限而借不到足够的钱，于是逾期。这些逾期又引发新的锁定，按机构分别计数。持续时间为中位数，最多计至模拟结束。
+sim_note_circle = 借款人因受限而借不到足够的钱，于是逾期。这些逾期又引发新的锁定，按机构分别计数。持续时间为中位数，从误报撤回时算起，最多计至模拟结束。
 sim_details = 共享信息时的详细情况
 sim_loss_prevented_elsewhere = 其他机构避免的损失
 sim_wrongful_lock_days = 其他机构的错误锁定天数

@@ -124,8 +124,13 @@ fn introduction(outcome: &Outcome) -> Message {
     let dependent = dependent.map(|it| msg!(sim_dependent, share = percent(it.defaults_ppm)));
     let averaged = (outcome.runs > 1).then(|| msg!(sim_averaged));
 
+    // A scenario that compares policies of its own has to say what they are.
+    let about = (!scenario.compared.is_empty() && !scenario.about.is_empty())
+        .then(|| msg!(sim_about, about = scenario.about));
+
     let parts = [
         Some(setting),
+        about,
         Some(events),
         changed,
         overlaid,

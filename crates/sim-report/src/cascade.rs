@@ -202,6 +202,10 @@ fn steps(scenario: &Scenario, traces: &[Trace], arrears: Vec<(Time, Message)>) -
         .chain(arrears.into_iter().map(|(at, event)| (at, Some(event))))
         .collect();
     events.sort_by_key(|(at, _)| *at);
+    // A lender withdraws all its reports on one borrower together.
+    events.dedup_by(|later, earlier| {
+        later.1 == earlier.1 && later.0.since(earlier.0) < Span::from_secs(1)
+    });
 
     let times: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
     let changes = traces

@@ -1,7 +1,7 @@
 //! The net: what measures prevent, less what they cause. Every answer begins with it.
 
 use interlock_i18n::{Message, msg};
-use interlock_report::gain::{FEW_EVENTS, Table};
+use interlock_report::gain::{FEW_EVENTS, Table, marked};
 use interlock_sim::cascade::{NET, Topic};
 
 use crate::samples::{FELL_BEHIND, FigureSamples, LOCKED_ELSEWHERE};
@@ -10,22 +10,25 @@ use crate::{FigureMean, HEADLINE, Outcome};
 
 /// Whether sharing pays under one policy, or `None` if the losses that it causes are not modelled.
 pub(crate) fn verdict(outcome: &Outcome) -> Option<Message> {
-    let [_, _, net] = outcome.stated.compare(NET)?;
+    let [_, net, difference] = outcome.stated.compare(NET)?;
     let policy = outcome.name();
-    let value = net.signed(net.value);
-    let Some((low, high)) = net.interval else {
+    let signed = |value| Message::verbatim(difference.signed(value));
+    let value = marked(signed(difference.value), difference.events);
+    let (Some((low, high)), Some((lowest_net, _))) = (difference.interval, net.interval) else {
         return Some(msg!(sim_net_one_run, policy, value));
     };
 
-    let is_gain = low > 0.0;
-    let is_loss = high < 0.0;
-    let [low, high] = [low, high].map(|it| net.signed(it));
-    Some(if is_gain {
-        msg!(sim_net_gain, policy, value, low, high)
-    } else if is_loss {
-        msg!(sim_net_loss, policy, value, low, high)
+    let amount = msg!(sim_interval, value, low = signed(low), high = signed(high));
+    Some(if low > 0.0 && lowest_net > 0.0 {
+        msg!(sim_net_gain, policy, amount)
+    } else if low > 0.0 {
+        msg!(sim_net_better, policy, amount)
+    } else if high < 0.0 {
+        msg!(sim_net_worse, policy, amount)
+    } else if low < high {
+        msg!(sim_net_unclear, policy, amount)
     } else {
-        msg!(sim_net_unclear, policy, value, low, high)
+        msg!(sim_net_same, policy)
     })
 }
 

@@ -204,8 +204,8 @@ fn sharing_is_called_a_gain_only_if_the_whole_interval_of_the_net_is_above_zero(
     // Sharing prevents about 500 more, and causes ten defaults.
     for (amount, reps, verdict) in [
         ("7", 20, "is a net gain"),
-        ("44", 20, "may or may not pay"),
-        ("200", 20, "is a net loss"),
+        ("44", 20, "may or may not beat acting alone"),
+        ("200", 20, "does worse than acting alone"),
         ("7", 1, "may be chance"),
     ] {
         let text = run(amount, reps);
@@ -223,6 +223,42 @@ fn sharing_is_called_a_gain_only_if_the_whole_interval_of_the_net_is_above_zero(
 }
 
 #[test]
+fn beating_acting_alone_is_no_gain_while_the_net_is_negative() {
+    let workspace = Workspace::new();
+    let run = |more: &str| {
+        let ended = workspace.sim(&format!("run collective-lock --lang en --reps 5 {more}"));
+        one_line(ended.ended(0))
+    };
+
+    let text = run(
+        "--policy cautious --set policy.measure.REDUCE_LIMIT.rule.0.issuers=2 \
+         --set cut_off.defaults_ppm=1000000 --set cut_off.amount=20000",
+    );
+    assert_contains(&text, &["sharing beats acting alone by +", "Net -"]);
+    assert!(!text.contains("net gain"), "{text}");
+
+    let text = run("--policy cautious --set cause.default.share_ppm=500");
+    assert_contains(&text, &["† (95% interval", "one lender's mistake"]);
+    let text = run(
+        "--policy cautious --set platforms.count=1 --set borrowers.lenders=[{count=1,weight=1}]",
+    );
+    assert_contains(&text, &["sharing does not change the net"]);
+}
+
+#[test]
+fn a_sweep_names_the_best_policy_under_each_assumption() {
+    let sweep = "sweep collective-lock --reps 3 --out sweep --set cut_off.defaults_ppm=0,1000000 \
+        --set policy=one-word.toml,cautious.toml";
+    assert_contains(
+        &one_line(Workspace::new().sim(sweep).ended(0)),
+        &[
+            "With cut_off.defaults_ppm=0, the highest mean net is at policy=one-word.toml.",
+            "With cut_off.defaults_ppm=1000000, the highest mean net is at policy=cautious.toml.",
+        ],
+    );
+}
+
+#[test]
 fn a_sweep_leads_with_the_net_and_weighs_it() {
     let workspace = Workspace::new();
     let sweep = "sweep collective-lock --reps 3 --frontier --out sweep --set cut_off.defaults_ppm=1000000 \
@@ -231,10 +267,6 @@ fn a_sweep_leads_with_the_net_and_weighs_it() {
     assert!(
         text.starts_with("point prevented caused net over alone locks outlasted"),
         "{text}"
-    );
-    assert_contains(
-        &text,
-        &["highest mean net is at cut_off.defaults_ppm=1000000 policy=cautious.toml"],
     );
 
     let point = workspace.json(sweep).remove(0);

@@ -23,7 +23,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "the losses prevented, less the losses caused",
         |tally, _| Value::Real(tally.gain.prevented as f64 - tally.gain.induced_amount as f64),
     )
-    .resting_on(|tally| tally.gain.bad_people + tally.gain.induced_defaults)
+    .resting_on(|tally| tally.gain.bad_people)
     .modelled_if(|scenario| scenario.cut_off.is_some()),
     circle!(
         "induced_arrears",

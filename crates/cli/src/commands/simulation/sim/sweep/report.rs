@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 
 use interlock_report::gain::FEW_EVENTS;
 use interlock_sim::cascade::output::Row;
+use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{Column, NET, Point, Value, best, points};
 use interlock_sim_report::HEADLINE;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::super::columns::{TradeOff, includes};
@@ -135,13 +137,11 @@ impl<'a> SweepReport<'a> {
         lines
     }
 
-    /// Each point's net and what it is made of, and the point with the highest one.
+    /// Each point's net and what it is made of, and the points with the highest one.
     fn net(&self) -> Vec<String> {
-        let net = |point: &PointReport<'_>| Some(point.gain.get(NET)?.sharing.as_ref()?.value);
-        let nets = self.points.iter().filter_map(|it| Some((it, net(it)?)));
-        let Some((highest, _)) = nets.rev().max_by(|one, other| one.1.total_cmp(&other.1)) else {
+        if !self.points[0].gain.contains_key(NET) {
             return Vec::new();
-        };
+        }
 
         let figures = [
             "prevented",
@@ -165,9 +165,39 @@ impl<'a> SweepReport<'a> {
             table.to_string(),
             "net: the losses prevented, less those caused; over alone: less the net without sharing".to_owned(),
             "locks: those that wrongful locks caused in turn; outlasted: their median days after the retraction".to_owned(),
-            format!("The highest mean net is at {}.", highest.set.join(" ")),
+            self.highest_nets().join("\n"),
             String::new(),
         ]
+    }
+
+    /// The best policy under each set of assumptions, or the best point if all have the same policy.
+    fn highest_nets(&self) -> Vec<String> {
+        let is_policy = |it: &&Setting| it.key.split('.').next() == Some("policy");
+        let policy = |point: &Point| point.settings.iter().filter(is_policy).join(" ");
+        let varies_policy = !self.sharing.iter().map(policy).all_equal();
+        let assumptions = |point: &Point| {
+            let settings = point.settings.iter();
+            settings
+                .filter(|it| varies_policy && !is_policy(it))
+                .join(" ")
+        };
+
+        let highest = |assumed: String| {
+            let rivals = self.sharing.iter().filter(|it| assumptions(it) == assumed);
+            let nets = rivals.filter_map(|it| Some((it, mean(it, NET)?)));
+            let (point, _) = nets.rev().max_by(|one, other| one.1.total_cmp(&other.1))?;
+            Some(if assumed.is_empty() {
+                let settings = point.settings.iter().join(" ");
+                format!("The highest mean net is at {settings}.")
+            } else {
+                format!(
+                    "With {assumed}, the highest mean net is at {}.",
+                    policy(point)
+                )
+            })
+        };
+        let assumed = self.sharing.iter().map(assumptions).unique();
+        assumed.filter_map(highest).collect()
     }
 
     fn table(&self) -> Table {

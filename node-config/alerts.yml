@@ -109,7 +109,7 @@ groups:
           description: >-
             A version that a quorum has signed is not in force, so a removed member or a retired key may be back.
             `interlock charter show` lists the versions and who signed them.
-          runbook: docs/reference/governance.md#conflicting-charter-versions
+          runbook: docs/guides/governance.md#conflicting-charter-versions
 
       - alert: InterlockCharterDraft
         expr: interlock_charter_drafts > 0
@@ -120,7 +120,7 @@ groups:
           description: >-
             A member has proposed a change. `interlock charter review` shows what it would do to your customers, and
             whose signatures are missing. The alert ends when the draft is applied or withdrawn, or expires.
-          runbook: docs/reference/governance.md#drafts
+          runbook: docs/guides/governance.md#drafts
 
       - alert: InterlockCharterPending
         # A version with the default notice of one hour takes effect before anyone reads a warning.
@@ -265,7 +265,7 @@ groups:
           description: >-
             Unusually many customers were to be frozen or locked at once: a fraud ring, or somebody's mistake. Look at them
             with `interlock review list`, then answer with `interlock review brake let-through` or `keep-back`.
-          runbook: docs/reference/customers.md#the-brake
+          runbook: docs/guides/following.md#the-brake
 
       - alert: InterlockReviewWaits
         expr: time() - interlock_review_oldest_timestamp_seconds > 86400
@@ -352,7 +352,7 @@ groups:
           description: >-
             Two nodes use one key, or somebody has stolen it. `interlock node forks` shows whose it is. Tell that member: it has to
             replace its feed.
-          runbook: docs/reference/governance.md#forked-feeds
+          runbook: docs/guides/keys.md#recover-from-a-fork
 
       - alert: InterlockLateFlags
         expr: interlock_late_alarms > 0
@@ -474,7 +474,7 @@ groups:
           description: >-
             A failover of PostgreSQL can lose commits, which stops the cluster until an operator recovers it. Set
             `synchronous_standby_names`.
-          runbook: docs/reference/cluster.md#replication
+          runbook: docs/guides/cluster.md#replication
 
       - alert: InterlockCounterUnusable
         expr: interlock_counter_up == 0

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# An example follower. The numbered rules are those of docs/integrating.md#write-a-follower.
+# An example follower. The numbered rules are those of docs/guides/following.md#write-a-follower.
 # It needs INTERLOCK_NODE, INTERLOCK_TOKEN and customers.json, and keeps its state in the current directory.
 shopt -s nullglob
 mkdir -p measures

@@ -231,6 +231,23 @@ mod tests {
     }
 
     #[test]
+    fn every_shell_command_of_the_manual_parses() {
+        /// The public key of the first test vector in RFC 8032.
+        const KEY: &str = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a";
+        let commands = interlock_test_support::manual::shell_commands();
+        assert!(commands.len() > 20, "too few commands found: {commands:?}");
+
+        for (page, command) in commands {
+            let command = command.replace("$(cat new/feed.pub)", KEY);
+            let command = command.replace("$flag", KEY);
+            let words = shlex::split(&command).expect("quotes are balanced");
+            if let Err(error) = Cli::read(words.into_iter().map(OsString::from)) {
+                panic!("{page}: {command}: {error}");
+            }
+        }
+    }
+
+    #[test]
     fn a_node_may_be_named_before_a_command_that_asks_one() {
         let read = |line: &str| Cli::read(line.split(' ').map(OsString::from));
         for line in [

@@ -162,35 +162,38 @@ impl Endpoint for Monitor {
 
         to.registry.register(
             "counter_losses",
-            "Detected losses of commits",
+            "Losses of commits that this instance was the first to detect",
             losses.clone(),
         );
         to.registry.register(
             "counter_last_loss_timestamp_seconds",
-            "When the last of them was detected; 0 before the first",
+            "When this instance last detected a loss of commits; 0 before the first",
             last_loss.clone(),
         );
         to.registry.register(
             "counter_restored_entries",
-            "Entries from copies",
+            "Entries that a member's copies have added or changed",
             restored.clone(),
         );
         to.registry.register(
             "counter_rejected_copies",
-            "Unproven copies",
+            "Copies that the signing key could not verify",
             rejected.clone(),
         );
 
-        to.registry
-            .register("counter_calls", "Finished calls", calls.clone());
+        to.registry.register(
+            "counter_calls",
+            "Calls that this instance has finished",
+            calls.clone(),
+        );
         to.registry.register(
             "counter_call_seconds",
-            "Time to answer a call",
+            "Time to answer a call, including the queue and the commit",
             durations.clone(),
         );
         to.registry.register(
             "counter_refused_connections",
-            "Refused connections",
+            "Failed handshakes, and connections over the limit",
             refused_connections.clone(),
         );
 
@@ -200,7 +203,7 @@ impl Endpoint for Monitor {
             health.is_ok().into(),
         );
         if let Ok(health) = health {
-            let help = "1 while commits wait for a standby";
+            let help = "1 if synchronous_standby_names is set, and on Aurora";
             let is_synchronous = health.database.as_ref().is_some_and(|it| it.is_synchronous);
             to.gauge("counter_database_synchronous", help, is_synchronous.into());
             let help = "Groups that have asked a question in the last 30 days";
@@ -217,7 +220,7 @@ impl Endpoint for Monitor {
                 help,
                 health.recovering_until.is_some().into(),
             );
-            let help = "Members that have not confirmed their entries since a loss";
+            let help = "Members that have not confirmed their entries since a loss, or cannot";
             let gaps = health
                 .gaps
                 .iter()
@@ -245,7 +248,7 @@ impl Endpoint for Monitor {
                 .map(|(member, used)| (label(*member), *used));
             to.gauges(
                 "counter_member_budget_used",
-                "Identifiers asked about since midnight UTC",
+                "Identifiers asked about since midnight UTC, at all instances together",
                 used,
             );
         }

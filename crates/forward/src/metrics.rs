@@ -95,22 +95,22 @@ impl Metrics {
             ),
             (
                 "pending_events",
-                "Events that await acknowledgement",
+                "Events that await acknowledgement; at 100,000 the forwarder stops reading",
                 &self.pending,
             ),
             (
                 "held_customers",
-                "Customers whose measure is not eased yet",
+                "Customers whose measure is not eased, because the node is degraded or does not know them",
                 &self.held,
             ),
             (
                 "outdated_customers",
-                "Customers who predate the current pepper",
+                "Customers to import again for a new pepper",
                 &self.outdated,
             ),
             (
                 "checkpoint_timestamp_seconds",
-                "Everything read from the node until then has been delivered",
+                "Every change until then has been delivered; it stops while changes or a reset event are held back",
                 &self.checkpoint,
             ),
         ] {
@@ -167,19 +167,15 @@ async fn answer(stream: TcpStream, registry: &Registry) {
 
 #[cfg(test)]
 mod tests {
+    use interlock_test_support::manual;
+
     use super::*;
 
     #[test]
-    fn the_reference_lists_every_metric() {
-        let reference = include_str!("../../../docs/reference/forward.md");
+    fn every_metric_is_in_the_manual() {
         let mut text = String::new();
         encode(&mut text, &Metrics::default().registry()).expect("it encodes");
-        for line in text
-            .lines()
-            .filter_map(|line| line.strip_prefix("interlock_forward_"))
-        {
-            let (name, _) = line.split_once(' ').expect("a name and a value");
-            assert!(reference.contains(&format!("`{name}`")), "{name}");
-        }
+        let table = manual::metrics_table(&text, |_| "");
+        manual::assert_generated("reference/metrics.md", "forwarder", &table);
     }
 }

@@ -1,4 +1,4 @@
-//! The API and the console behind a real nginx: with its defaults, and as `docs/reference/api.md` configures it.
+//! The API and the console behind a real nginx: with its defaults, and as `docs/running.md` configures it.
 
 mod ci {
     use std::fs::File;
@@ -58,7 +58,7 @@ mod ci {
     async fn the_documented_configuration_serves_json_and_grpc() {
         let (consortium, api) = guarded().await;
         let (acme, json, grpc) = (&consortium.nodes[0], reserve_address(), reserve_address());
-        let page = include_str!("../../../docs/reference/api.md");
+        let page = include_str!("../../../docs/running.md");
         let servers = page
             .split("```")
             .find_map(|block| block.strip_prefix("nginx"));
@@ -109,7 +109,7 @@ mod ci {
                 std::net::TcpStream::connect(&listen).ok()
             })
             .await;
-        let blocks = include_str!("../../../docs/reference/api.md").split("```");
+        let blocks = include_str!("../../../docs/running.md").split("```");
         let server = blocks
             .filter_map(|it| it.strip_prefix("nginx"))
             .nth(1)

@@ -9,6 +9,7 @@ use interlock_node::custody::SecretAccess;
 use interlock_node_transport::config::secret;
 use interlock_node_transport::connection::{Dial as _, Roster, Transport};
 use interlock_record::{ConsortiumId, FeedId, PublicKey, SigningKey, hex};
+use interlock_test_support::manual;
 use interlock_test_support::postgres::{Postgres, Replication};
 use interlock_wire::counter::counter_client::CounterClient;
 use interlock_wire::counter::{self, CallRequest};
@@ -26,7 +27,6 @@ use crate::support::governed::{outcome, say};
 use crate::support::metrics::{http, metric};
 use crate::support::process::Process;
 
-pub(super) const REFERENCE: &str = include_str!("../../../docs/reference/counter.md");
 const LI: &str = "--id-number 999999199001010016";
 const WANG: &str = "--id-number 11010519491231002X";
 const PHONE: &str = "--phone 13800138077";
@@ -350,8 +350,10 @@ async fn both_sides_see_a_budget_run_out() {
             })
             .collect()
     };
-    let served = names(&http(&site.metrics, "GET /metrics").await.1);
-    assert_eq!(served, names(REFERENCE));
+    let (_, scrape) = http(&site.metrics, "GET /metrics").await;
+    let table = manual::metrics_table(&scrape, |_| "");
+    manual::assert_generated("reference/metrics.md", "counter", &table);
+    let served = names(&scrape);
     assert!(names(include_str!("../../../node-config/counter-alerts.yml")).is_subset(&served));
     assert!(names(include_str!("../../../node-config/counter-dashboard.json")).is_subset(&served));
 }

@@ -170,14 +170,12 @@ fn a_wrong_setting_exits_with_3_and_an_outage_with_8() {
 #[test]
 fn every_setting_is_in_the_sample_and_the_manual() {
     let sample = include_str!("../../../node-config/counter.toml");
+    let manual = include_str!("../../../docs/guides/running-a-counter.md");
     let site = Site::without_database(Consortium::found(&["acme"]));
     let error = outcome(site.command("run").env("INTERLOCK__NOTHING", "1")).stderr;
     let (_, known) = error.split_once("expected").expect("it lists the settings");
     for name in known.split('`').skip(1).step_by(2) {
-        assert!(
-            sample.contains(name) && ci::REFERENCE.contains(name),
-            "{name}"
-        );
+        assert!(sample.contains(name) && manual.contains(name), "{name}");
     }
 }
 

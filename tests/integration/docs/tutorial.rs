@@ -29,24 +29,22 @@ pages! { check,
     audit: "guides/audit";
     configuration: "reference/configuration";
     countries: "guides/countries";
-    customers: "reference/customers";
     disputes: "guides/disputes";
+    following: "guides/following";
     four_eyes: "guides/four-eyes";
     importing: "guides/importing";
     integrating: "integrating";
-    json: "guides/json";
     loans: "guides/loans";
     policy: "guides/policy";
     results: "guides/results";
-    running: "running";
     sandbox: "guides/sandbox";
     simulation: "guides/simulation";
-    stacking: "guides/stacking";
 }
 
 mod ci {
     use std::path::Path;
 
+    use interlock_test_support::manual::shell_commands;
     use interlock_test_support::postgres::Postgres;
 
     /// The databases that the pages tell the reader to create.
@@ -57,15 +55,13 @@ mod ci {
         #[ignore = "needs PostgreSQL"]
         cluster: "guides/production" "guides/cluster";
         #[ignore = "needs PostgreSQL"]
-        switching_to_a_counter: "guides/switch-to-a-counter";
-        #[ignore = "needs PostgreSQL"]
-        operating: "guides/production" "guides/monitoring" "guides/backup" "guides/troubleshooting";
+        operating: "guides/production" "guides/monitoring" "guides/backup";
         #[ignore = "needs PostgreSQL"]
         governing: "guides/production" "guides/governance";
         #[ignore = "needs PostgreSQL"]
         keys: "guides/production" "guides/keys";
         #[ignore = "needs PostgreSQL"]
-        running_a_counter: "guides/running-a-counter";
+        running_a_counter: "guides/production" "guides/running-a-counter";
     }
 
     #[test]
@@ -99,7 +95,44 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
         });
     }
 
+    /// The commands that need more than a node, such as a file, a service, a vote or an earlier event.
+    const NEED_MORE: [&str; 9] = [
+        "activity close",
+        "breaker accept",
+        "charter ",
+        "console",
+        "counter ",
+        "flag withdraw",
+        "key encrypt",
+        "key fetch-counter-key",
+        "loan report L-78",
+    ];
+
+    #[test]
+    #[ignore = "needs PostgreSQL"]
+    fn shell_commands_work_on_a_node_from_go_live() {
+        let needs_more = |command: &str| {
+            let command = command.trim_start_matches("interlock ");
+            NEED_MORE.iter().any(|it| command.starts_with(it))
+        };
+        let mut lines = vec!["$ export INTERLOCK_NODE=unix:lender1/interlock.sock".to_owned()];
+        for (_, command) in shell_commands() {
+            if !needs_more(&command) {
+                lines.push(format!("$ {command} >command.log 2>&1"));
+            }
+        }
+        assert!(lines.len() > 8, "too few commands found: {lines:?}");
+
+        let commands = format!("```console\n{}\n```\n", lines.join("\n"));
+        check_with_database_and(&["guides/production"], &commands);
+    }
+
     fn check_with_database(names: &[&str]) {
+        check_with_database_and(names, "");
+    }
+
+    /// Runs the pages, each followed by `more`.
+    fn check_with_database_and(names: &[&str], more: &str) {
         let directory = tempfile::tempdir().expect("a temporary directory can be created");
         let postgres = Postgres::start(directory.path()).expect("PostgreSQL starts");
         postgres.set("fsync", "on").expect("the setting exists");
@@ -109,6 +142,7 @@ $ '{}'/{shown}$ kill $sandbox && wait $sandbox && rm log
         super::check_edited(names, |text| {
             text.replace(DATABASE, &postgres.url("postgres"))
                 .replace(CLUSTER_DATABASE, &postgres.url("lender1"))
+                + more
         });
     }
 }
@@ -162,30 +196,17 @@ fn every_page_with_examples_is_run() {
 }
 
 #[test]
-fn both_readmes_show_the_answer_to_a_check() {
+fn the_check_in_both_readmes_works_when_pasted() {
     let example = |name: &str| {
         let text = fs::read_to_string(format!("{ROOT}/{name}")).expect("it exists");
-        let (_, rest) = text.split_once("```console\n").expect("it has an example");
-        let (block, _) = rest.split_once("```").expect("the block ends");
-        block.to_owned()
+        // The test has the program in its `PATH` already.
+        let (_, rest) = text.split_once(":$PATH\n").expect("it has an example");
+        let (script, rest) = rest.split_once("```\n\n```text\n").expect("and its output");
+        let (shown, _) = rest.split_once("```").expect("the block ends");
+        format!("```console\n$ cat >pasted <<'END'\n{script}END\n$ bash -e pasted\n{shown}```\n")
     };
-    let check = example("README.md");
-    assert_eq!(check, example("README.zh.md"));
-
-    // The reader has a sandbox, and has run the `export` line that it prints.
-    let address = crate::support::process::reserve_address();
-    let page = format!(
-        r#"```console
-$ interlock dev --listen {address} >log 2>&1 &
-```
-```console retry
-$ grep -q '^Ctrl-C' log
-$ eval "$(grep '^export' log)"
-```
-```console
-{check}```
-"#
-    );
+    let page = example("README.md");
+    assert_eq!(page, example("README.zh.md"));
     assert_passed(&run_pages(&[("README", page)]));
 }
 

@@ -8,7 +8,6 @@ mod formats;
 mod founding;
 mod issuers;
 mod logs;
-mod manual;
 mod new_policies;
 mod offline;
 mod online;

@@ -7,8 +7,12 @@ use serde_json::{Value, json};
 use crate::program::run;
 
 const CONFIG: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../node-config");
-const SAMPLES: [&str; 3] = ["policy.toml", "policy-reviewed.toml", "policy-fast.toml"];
-const CAUTIOUS: &str = "policy-cautious.toml";
+const SAMPLES: [&str; 4] = [
+    "policy.toml",
+    "policy-reviewed.toml",
+    "policy-fast.toml",
+    "policy-cautious.toml",
+];
 
 fn config(name: &str) -> String {
     format!("{CONFIG}/{name}")
@@ -31,33 +35,11 @@ fn the_samples_are_sound_and_pass_their_cases() {
 }
 
 #[test]
-fn the_cautious_sample_fails_only_the_case_that_it_names() {
-    let policy = config(CAUTIOUS);
-    run(&["policy", "check", "--deny-warnings", &policy]).ended(0);
-    let cases = fs::read_to_string(config("cases.jsonl")).expect("it is shipped");
-    let (before, after) = cases
-        .split_once("three loans, two of them paid back")
-        .expect("a case");
-    let after = after.replacen(r#""at_most": "OBSERVE""#, r#""at_least": "REVIEW""#, 1);
-    let file = tempfile::NamedTempFile::new().expect("a temporary file");
-    fs::write(&file, format!("{before}three recent loans{after}")).expect("written");
-    run(&[
-        "policy",
-        "test",
-        "--policy",
-        &policy,
-        &file.path().display().to_string(),
-    ])
-    .ended(0);
-}
-
-#[test]
 fn the_samples_are_in_the_program() {
     let listed = run(&["policy", "show"]);
-    let files = SAMPLES.into_iter().chain([CAUTIOUS]);
     for (name, sample) in ["automatic", "reviewed", "fast", "cautious"]
         .into_iter()
-        .zip(files)
+        .zip(SAMPLES)
     {
         assert!(
             listed.ended(0).contains(&format!("\n{name} ")),
@@ -221,7 +203,7 @@ const TABLES: [&str; 9] = [
 
 #[test]
 fn the_reference_lists_every_policy_key() {
-    let page = include_str!("../../../docs/reference/policy.md");
+    let page = include_str!("../../../docs/guides/policy.md");
     let section = page
         .split("\n## ")
         .find(|it| it.starts_with("Keys\n"))
@@ -244,7 +226,7 @@ fn the_reference_lists_every_policy_key() {
         for key in keys.trim_end().split(", ") {
             assert!(
                 documented.contains(&key),
-                "docs/reference/policy.md does not list {key}"
+                "docs/guides/policy.md does not list {key}"
             );
         }
     }

@@ -27,7 +27,7 @@ const SINGLE_NODE: [&str; 6] = [
 ];
 
 /// Five nodes under load, with faults at random moments. What callers saw is held against what every
-/// node knows in the end: docs/internals/reliability.md.
+/// node knows in the end: docs/limits.md#guarantees.
 ///
 /// Prints a table of what was counted. A run that finds something wrong stops there, keeps the nodes'
 /// data and logs and the history of all calls, and says how to run it again.

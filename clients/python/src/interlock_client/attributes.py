@@ -1,4 +1,4 @@
-"""Scorecard attributes, as defined in docs/reference/attributes.md."""
+"""Scorecard attributes, as defined in docs/guides/checks.md#scorecard-attributes."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

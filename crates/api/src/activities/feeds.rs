@@ -28,7 +28,7 @@ use crate::requests::Draft;
 use crate::requests::person::Origin;
 
 /// Why an application or a loan is not recorded.
-pub(super) const NEEDS_COUNTER: &str = "applications and loans are shared only through a counter, and the charter has started none: report only flags and loans, or switch to a counter (docs/guides/switch-to-a-counter.md)";
+pub(super) const NEEDS_COUNTER: &str = "applications and loans are shared only through a counter, and the charter has started none: report only flags and loans, or switch to a counter (docs/guides/upgrade.md#switch-to-a-counter)";
 
 /// Implements the service for a member without a counter.
 pub(super) struct WithoutCounter<'a>(pub &'a WriteContext);

@@ -6,8 +6,6 @@ mod help;
 mod operator;
 mod platform;
 mod program;
-#[cfg(test)]
-mod reference;
 mod review;
 mod simulation;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The write-ahead log of what a receiver was sent, in JSON lines (docs/reference/forward.md).
+//! The write-ahead log of what a receiver was sent, in JSON lines (docs/guides/following.md#the-forwarder).
 //!
 //! A `pending` line is on disk before its event is sent. Other lines need no fsync: losing one only causes a
 //! duplicate.

@@ -165,4 +165,4 @@ pub(crate) fn create_counter_marker(marker: &Path) -> anyhow::Result<()> {
 pub const MISSING_COUNTER: &str = "this member uses a counter, but the node's configuration has no [counter]: add it, because checks need the counter";
 
 /// The error of a node whose policy has activity rules, but which has no counter to apply them.
-pub const LACKS_COUNTER: &str = "the policy has activity rules, but the charter has started no counter, so checks fail and loans wait: either switch to a counter (docs/guides/switch-to-a-counter.md), or vote the [[activity]] rules out of the policy. If you are upgrading, do that on 0.6.0 first, and wait until it has taken effect";
+pub const LACKS_COUNTER: &str = "the policy has activity rules, but the charter has started no counter, so checks fail and loans wait: either switch to a counter (docs/guides/upgrade.md#switch-to-a-counter), or vote the [[activity]] rules out of the policy. If you are upgrading, do that on 0.6.0 first, and wait until it has taken effect";

@@ -1,4 +1,4 @@
-//! Scorecard attributes: counts over a person's evidence, as defined in docs/reference/attributes.md.
+//! Scorecard attributes: counts over a person's evidence, as defined in docs/guides/checks.md#scorecard-attributes.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -11,7 +11,7 @@ use super::flags::warn;
 use super::identifiers::Cause;
 use super::lenders::Lenders;
 
-/// How often somebody applies again. The policy `fast` has rules that count only one day.
+/// How often somebody applies again. The policy `cautious` has rules that count only one day.
 const REPEAT_EVERY: Duration = Duration::from_hours(12);
 
 impl Lenders {

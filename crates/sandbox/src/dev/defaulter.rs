@@ -1,6 +1,6 @@
 //! A borrower who defaults at a simulated lender whenever they default at the developer's node.
 //!
-//! A standing flag cannot do this: under the policy `fast`, one that completes a lock triggers REVIEW
+//! A standing flag cannot do this: under the policy `cautious`, one that completes a lock triggers REVIEW
 //! by itself, so nobody would lend.
 
 use std::time::Duration;

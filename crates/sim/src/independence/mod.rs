@@ -3,7 +3,7 @@
 //! For each ordered pair of members it asks how often the one had flagged a subject shortly before
 //! the other, and how often chance would have brought that about. It decides nothing: who is found to
 //! follow another is for people to look at, who may put both into one group. What it means, where
-//! the formulas come from, how often it errs and what it cannot tell is in `docs/reference/figures.md`.
+//! the formulas come from, how often it errs and what it cannot tell is in `docs/guides/policy.md#detect-members-that-copy-flags`.
 //!
 //! Counts and shares are whole numbers; floats are only where probabilities are made.
 

@@ -1,7 +1,7 @@
 //! How often the report on independence errs, measured on made-up members.
 //!
 //! `scripts/cargo test --test sim independence -- --ignored --nocapture` measures it
-//! at length and prints tables; `docs/reference/figures.md` has what they come to.
+//! at length and prints tables; `docs/guides/policy.md#detect-members-that-copy-flags` has what they come to.
 
 // Small numbers made up for a test: none comes near the bounds of its type.
 #![allow(

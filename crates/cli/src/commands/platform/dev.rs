@@ -23,7 +23,7 @@ const NO_COUNTER: &str = "warning: an earlier release created this sandbox witho
 /// Start a sandbox: your own node, simulated lenders, identifiers with fixed outcomes.
 ///
 /// Prints the API address, tokens for a backend and two people, sign-in links for the web console,
-/// the test identifiers and a check to try. It has a counter, the policy `fast` and this machine's
+/// the test identifiers and a check to try. It has a counter, the policy `cautious` and this machine's
 /// time zone. All data is synthetic; the simulated lenders are real nodes in this process. Stop it
 /// with Ctrl-C.
 #[derive(Debug, Args)]

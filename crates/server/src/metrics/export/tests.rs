@@ -1,7 +1,6 @@
 //! The endpoint and its documentation agree, and nothing in it can name a subject.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 
 use interlock_engine::ledger::rows::{CountersRow, CustomerCountsRow};
 use interlock_engine::replica::{
@@ -11,6 +10,7 @@ use interlock_node::peers::admission::AccountView;
 use interlock_node_transport::system::clock::now;
 use interlock_record::{MemberId, Span};
 use interlock_rules::charter::{Charter, Charters};
+use interlock_test_support::manual;
 use interlock_trials::consortium::{Consortium, Shape};
 use interlock_types::loss::LossRow;
 use interlock_wire::v1::{
@@ -225,75 +225,19 @@ fn scrape(leading: Option<LeaderScrape>, cluster: Option<ClusterStatus>) -> Stri
     scrape.text(&meters).expect("text")
 }
 
-const PAGE_HEADER: &str = "\
-# Metrics
-
-This page is generated from the node's metrics registry. Do not edit it by hand.
-
-The node serves these metrics at `/metrics` on the `[metrics] listen` address; see
-[Monitoring](../guides/monitoring.md#alerts). No label identifies a borrower. Record and journal
-counters persist across restarts, while counters of rejections, pauses and pulls start from zero.
-A single node lacks the *cluster* metrics, and a [standby](../guides/cluster.md) the *leader* metrics.
-The `interlock_counter_` metrics need `[counter]`. The counter itself has [its own](counter.md#metrics).
-
-| Metric | Type | Labels | Nodes | Description |
-| --- | --- | --- | --- | --- |
-";
-
-/// Renders the reference page from a scrape.
-fn reference_page(scrape: &str) -> String {
-    let (standby, single) = (
-        self::scrape(None, Some(cluster())),
-        self::scrape(Some(leader()), None),
-    );
-    let metadata = |prefix: &str| -> BTreeMap<&str, &str> {
-        scrape
-            .lines()
-            .filter_map(|line| line.strip_prefix(prefix)?.split_once(' '))
-            .collect()
-    };
-    let help = metadata("# HELP ");
-    let mut page = PAGE_HEADER.to_owned();
-    for (name, kind) in metadata("# TYPE ") {
-        let sample = scrape.lines().find_map(|line| {
-            let rest = line.strip_prefix(name)?;
-            rest.trim_start_matches("_count").strip_prefix('{')
-        });
-        let pairs = sample.into_iter().flat_map(|sample| sample.split(','));
-        let labels: Vec<_> = pairs
-            .filter_map(|pair| Some(format!("`{}`", pair.split_once('=')?.0)))
-            .collect();
-        let is_in = |scrape: &str| scrape.contains(&format!("# TYPE {name} "));
-        let nodes = match (is_in(&standby), is_in(&single)) {
-            (true, true) => "all",
-            (true, false) => "cluster",
-            (false, _) => "leader",
-        };
-        writeln!(
-            page,
-            "| `{name}` | {kind} | {} | {nodes} | {} |",
-            labels.join(", "),
-            help[name]
-        )
-        .expect("writing to a string cannot fail");
-    }
-    page
-}
-
 #[test]
 fn every_metric_is_in_the_manual() {
-    const PAGE: &str = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../docs/reference/metrics.md"
-    );
-    let generated = reference_page(&full());
-    if std::env::var_os("INTERLOCK_WRITE_DOCS").is_some() {
-        std::fs::write(PAGE, &generated).expect("the page is writable");
-    }
-    assert!(
-        std::fs::read_to_string(PAGE).expect("the page exists") == generated,
-        "regenerate docs/reference/metrics.md: INTERLOCK_WRITE_DOCS=1 scripts/cargo test manual"
-    );
+    let standby = scrape(None, Some(cluster()));
+    let single = scrape(Some(leader()), None);
+    let table = manual::metrics_table(&full(), |name| {
+        let is_in = |scrape: &str| scrape.contains(&format!("# TYPE {name} "));
+        match (is_in(&standby), is_in(&single)) {
+            (true, true) => "",
+            (true, false) => ", cluster",
+            (false, _) => ", leader",
+        }
+    });
+    manual::assert_generated("reference/metrics.md", "node", &table);
 }
 
 #[test]

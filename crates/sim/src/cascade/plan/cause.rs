@@ -76,7 +76,8 @@ impl Script<'_> {
     pub(super) fn fall_behind(&mut self, cause: &Cause, arrears: Arrears, creditors: &[u32]) {
         let number = u32::try_from(self.scenario.causes.len()).expect("there are few causes");
         let nth = self.plan.arrears.len() as u64 + 1;
-        let (seed, borrower) = (self.seed, u64::from(self.borrower));
+        let seed = self.seed;
+        let borrower = u64::from(self.borrower);
         let dice_of = |party: u32| {
             dice(
                 seed,

@@ -27,7 +27,7 @@ const ENOUGH_SEEDS: u64 = 100;
 /// Each seed is one trial: a consortium of real engine replicas, an hour of member traffic, and a
 /// list of faults (partitions, crashes, slow disks, unreliable links, wrong clocks, stale backups,
 /// malicious members). At the end, all nodes must have the same records and decisions, among other
-/// invariants (docs/internals/reliability.md). A failing trial is shrunk to the shortest list of faults
+/// invariants (docs/internals/invariants.md). A failing trial is shrunk to the shortest list of faults
 /// that still fails, and printed with the command to reproduce it. Exits with code 1 if a trial
 /// fails, or if a large enough run never reaches a situation it is meant to cover.
 #[derive(Debug, Args)]

@@ -25,13 +25,13 @@ pub(crate) struct Plot {
     /// A directory written by `sim run --out` or `sim sweep --out`.
     #[arg(value_name = "DIR")]
     directory: PathBuf,
-    /// The column to show in the phase diagram. Its default is in docs/reference/figures.md.
+    /// The column to show in the phase diagram. Its default is in docs/reference/scenarios.md#what-a-sweep-weighs.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     column: Option<String>,
-    /// The frontier's benefit column. Its default is in docs/reference/figures.md.
+    /// The frontier's benefit column. Its default is in docs/reference/scenarios.md#what-a-sweep-weighs.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The frontier's cost column. Its default is in docs/reference/figures.md.
+    /// The frontier's cost column. Its default is in docs/reference/scenarios.md#what-a-sweep-weighs.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,
 }

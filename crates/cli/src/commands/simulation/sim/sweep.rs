@@ -53,11 +53,11 @@ pub(crate) struct Sweep {
     /// Show the Pareto-optimal points.
     #[arg(long)]
     frontier: bool,
-    /// The benefit, whose mean is maximised: any figure in docs/reference/figures.md. Default: the
+    /// The benefit, whose mean is maximised: any figure in docs/reference/scenarios.md#what-a-sweep-weighs. Default: the
     /// net, or the share of losses prevented if the scenario has no `[cut_off]`.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     contained: Option<String>,
-    /// The cost, whose mean is minimised: any figure in docs/reference/figures.md, which also lists
+    /// The cost, whose mean is minimised: any figure in docs/reference/scenarios.md#what-a-sweep-weighs, which also lists
     /// the default for each kind of scenario.
     #[arg(long, value_name = "COLUMN", value_parser = column_name)]
     wrongful: Option<String>,

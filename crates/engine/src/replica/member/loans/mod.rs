@@ -1,7 +1,7 @@
 //! Turns a lender's loan reports into signed statements.
 //!
 //! A lender only reports the state of each loan, typically every night. This module works out which
-//! flags, cures and withdrawals that requires. `docs/reference/loans.md` has the rules as the lender
+//! flags, cures and withdrawals that requires. `docs/guides/loans.md` has the rules as the lender
 //! sees them.
 //!
 //! # Terms

@@ -1,6 +1,5 @@
-//! Checks that references to the manual resolve, and that it lists the API's errors.
+//! Checks that references to the manual resolve, and that nothing in it is obsolete.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -10,7 +9,7 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 /// Directories that hold build output or installed dependencies.
 const GENERATED: [&str; 4] = ["target", "build", "node_modules", "venv"];
 
-fn root() -> &'static Path {
+pub(super) fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }
 
@@ -34,21 +33,23 @@ fn text_files(directory: &Path) -> Vec<(PathBuf, String)> {
     files
 }
 
-/// The anchors of a page's headings, as GitHub derives them.
-fn anchors(page: &str) -> Vec<String> {
-    let (mut anchors, mut heading) = (Vec::new(), String::new());
+/// A page's headings, each with the anchor that GitHub derives from it.
+pub(super) fn headings(page: &str) -> Vec<(String, String)> {
+    let mut headings = Vec::new();
+    let mut heading = String::new();
     for event in Parser::new(page) {
         match event {
             Event::Start(Tag::Heading { .. }) => heading.clear(),
             Event::Text(text) | Event::Code(text) => heading.push_str(&text),
             Event::End(TagEnd::Heading(_)) => {
-                heading.retain(|c| c.is_alphanumeric() || " -_".contains(c));
-                anchors.push(heading.to_lowercase().replace(' ', "-"));
+                let mut anchor = heading.to_lowercase().replace(' ', "-");
+                anchor.retain(|c| c.is_alphanumeric() || "-_".contains(c));
+                headings.push((heading.clone(), anchor));
             }
             _ => {}
         }
     }
-    anchors
+    headings
 }
 
 /// Whether a relative link in `page` leads to an existing file and heading.
@@ -62,7 +63,7 @@ fn resolves(page: &Path, link: &str) -> bool {
     if anchor.is_empty() {
         return target.exists();
     }
-    fs::read_to_string(target).is_ok_and(|text| anchors(&text).iter().any(|it| it == anchor))
+    fs::read_to_string(target).is_ok_and(|text| headings(&text).iter().any(|it| it.1 == anchor))
 }
 
 /// Each relative link in a Markdown file, with that file.
@@ -116,38 +117,22 @@ fn pages_named_in_the_source_exist() {
     assert!(named.is_empty(), "missing pages: {named:#?}");
 }
 
-fn is_reason(text: &str) -> bool {
-    !text.is_empty() && text.chars().all(|c| c.is_ascii_uppercase() || c == '_')
+#[test]
+fn only_the_upgrade_guide_names_a_release() {
+    for (path, text) in text_files(&root().join("docs")) {
+        if path.extension().is_none_or(|it| it != "md") || path.ends_with("upgrade.md") {
+            continue;
+        }
+        let named = (1..10).find(|minor| text.contains(&format!(" 0.{minor}.0")));
+        assert_eq!(named, None, "{} names a release", path.display());
+    }
 }
 
 #[test]
-fn api_errors_match_the_source() {
-    let read = |page: &str| fs::read_to_string(root().join(page)).expect("the page exists");
-    let mut documented = BTreeSet::new();
-    for section in read("docs/reference/errors.md").split("\n## ").skip(1) {
-        let (code, body) = section.split_once('\n').expect("a section has a body");
-        let items = body
-            .lines()
-            .filter_map(|line| line.strip_prefix("- ")?.split_once(':'));
-        let reasons = items
-            .flat_map(|(names, _)| names.split('`'))
-            .filter(|it| is_reason(it));
-        documented.extend(reasons.map(|reason| (code.replace('_', ""), reason.to_owned())));
-    }
-
-    // It has a retry delay if the flags will fit later.
-    assert!(documented.remove(&("RESOURCEEXHAUSTED".to_owned(), "OVER_QUOTA".to_owned())));
-
-    let json_guide = read("docs/guides/json.md");
-    let is_grpc = |reason: &&ErrorReason| !json_guide.contains(&format!("| `{reason}` |"));
-    let pair = |it: &ErrorReason| (format!("{:?}", it.code()).to_uppercase(), it.to_string());
-    assert_eq!(
-        documented,
-        ErrorReason::ALL.iter().filter(is_grpc).map(pair).collect()
-    );
-
+fn every_documented_error_can_occur() {
     let sources = [
         "api",
+        "gateway",
         "counter",
         "counter-core",
         "node",
@@ -163,50 +148,4 @@ fn api_errors_match_the_source() {
             "{reason} is obsolete"
         );
     }
-}
-
-#[test]
-#[ignore = "slow: runs in `scripts/test full`"]
-fn the_readmes_have_the_simulated_gains() {
-    let output = run_gains(&[]);
-    let (table, _variations) = output.split_once("\n\n").expect("two groups of rows");
-    for name in ["README.md", "README.zh.md"] {
-        let page = fs::read_to_string(root().join(name)).expect("the page exists");
-        assert_eq!(gains(&page), gains(table), "{name}");
-    }
-}
-
-#[test]
-#[ignore = "slow: runs in `scripts/test full`"]
-fn the_stacking_guide_has_the_simulated_cost_to_regulars() {
-    let guide = root().join("docs/guides/stacking.md");
-    let guide = fs::read_to_string(guide).expect("the page exists");
-    let output = run_gains(&["regulars", "--seed=8001", "--reps=100"]);
-    for table in output.split("\n\n") {
-        assert!(guide.contains(table), "{table}");
-    }
-}
-
-#[test]
-#[ignore = "slow: runs in `scripts/test full`"]
-fn the_simulation_guide_has_the_net_by_the_share_of_dependent_borrowers() {
-    let guide = root().join("docs/guides/simulation.md");
-    let guide = fs::read_to_string(guide).expect("the page exists");
-    let table = run_gains(&["dependent", "--seed=9001", "--reps=100"]);
-    assert!(guide.contains(&table), "{table}");
-}
-
-fn run_gains(arguments: &[&str]) -> String {
-    let mut command = std::process::Command::new(root().join("scripts/gains"));
-    command.env("INTERLOCK", crate::support::node::PROGRAM);
-    interlock_test_support::process::run(command.args(arguments)).expect("the script succeeds")
-}
-
-/// The figures in each row of a table of gains, without any words.
-fn gains(text: &str) -> Vec<String> {
-    let rows = text.lines().filter(|line| line.contains('±'));
-    let figures = rows.filter_map(|row| row.splitn(3, '|').nth(2));
-    figures
-        .map(|it| it.replace(|c: char| c.is_alphabetic() || c == ' ', ""))
-        .collect()
 }

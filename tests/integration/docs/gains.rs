@@ -43,14 +43,16 @@ fn the_readmes_have_the_net_of_the_collective_lock() {
 }
 
 #[test]
-#[ignore = "slow: runs in `scripts/test full`"]
+#[ignore = "needs jq: runs in `scripts/test full`"]
 fn the_simulation_guide_has_the_gains() {
-    let guide = read("docs/guides/simulation.md");
+    // The guide adds words to the cells.
+    let figures = |text: &str| text.replace(|c: char| c.is_alphabetic() || c == ' ', "");
+    let guide = figures(&read("docs/guides/simulation.md"));
     let output = run_gains(&[]);
     let (table, _variations) = output.split_once("\n\n").expect("two groups of rows");
     for row in table.lines().filter(|line| line.contains('±')) {
-        let figures = row.splitn(3, '|').nth(2).expect("a row has cells");
-        assert!(guide.contains(figures), "{row}");
+        let cells = row.splitn(3, '|').nth(2).expect("a row has cells");
+        assert!(guide.contains(&figures(cells)), "{row}");
     }
 }
 

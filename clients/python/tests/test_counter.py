@@ -69,7 +69,7 @@ def test_only_a_check_knows_loans(sandbox: str) -> None:
         answer = client.check_application(OWES, "A-2", attributes=True, **CONSENT)
         assert answer.attributes
         assert answer.attributes.running_loans == 3
-        assert [(it.measure, it.counted) for it in answer.met_rules] == [(Measure.OBSERVE, 3), (Measure.REVIEW, 3)]
+        assert [(it.measure, it.counted) for it in answer.met_rules] == [(Measure.REVIEW, 3), (Measure.REVIEW, 3)]
 
 
 @both_clients

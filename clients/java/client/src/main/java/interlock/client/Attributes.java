@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Counts about one person for a scorecard, as defined in docs/guides/checks.md#scorecard-attributes. */
+/** Counts about one person for a scorecard, as defined in docs/guides/checks.md. */
 public final class Attributes {
   private final DecisionOuterClass.Attributes message;
 

@@ -347,6 +347,8 @@ async fn a_recorded_loan_returns_to_its_document_when_the_report_that_shared_it_
         );
         if !is_replay {
             restore(acme, &backup).await;
+            // The backup may lack the latest copies, from which the node knows that a loan is shared.
+            has_copied(acme).await;
         }
     }
 }

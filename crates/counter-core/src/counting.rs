@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{IdType, MemberId, Position, Span, hex};
+use interlock_record::{MemberId, Position, Span, hex};
 use interlock_rules::evidence::{Activity, Evidence};
 use interlock_rules::timeline::{
     Coverage, EvaluationContext, activity_accounts, activity_counts, attributes,
@@ -18,15 +18,15 @@ use interlock_wire::counter::{
 use interlock_wire::v1;
 
 use crate::index;
+use crate::operations::is_shareable;
 use crate::transaction::Transaction;
 use crate::users::{User, UserSearch};
 
 /// The pseudonyms of the identifiers that may be identity documents.
 fn documents(person: &[Identifier]) -> impl Iterator<Item = &Vec<u8>> {
-    let is_document = |it: &&Identifier| it.id_type().try_into().map_or(true, IdType::is_document);
     person
         .iter()
-        .filter(is_document)
+        .filter(|it| !is_shareable(it))
         .flat_map(|it| &it.pseudonyms)
 }
 
@@ -70,8 +70,9 @@ impl Transaction {
         let attributes = attributes(&setting, &[&self.evidence(documents(person))], coverage, at);
 
         let mut answer = Answer {
-            exempt: Vec::new(),
             at: self.now,
+            is_recovering: self.recovering_until().is_some(),
+            is_partial: self.is_partial(),
             counts: Some(activity_counts(&setting, &counted, at).into()),
             rules,
             attributes: Some(v1::Attributes {
@@ -91,7 +92,7 @@ impl Transaction {
         &self,
         person: &[Identifier],
     ) -> UserSearch<'_, impl Fn(&MemberId) -> bool + use<'_>> {
-        let policy = self.consortium.charters.policy_at(time(self.now));
+        let policy = self.policy();
         UserSearch {
             read: &self.ranges,
             links: &self.links,
@@ -163,7 +164,7 @@ impl Transaction {
             .copied()
             .filter(|it| it.defaults.iter().any(&is_trusted))
             .collect();
-        let policy = self.consortium.charters.policy_at(time(self.now));
+        let policy = self.policy();
 
         // When each lender last saw one of the users.
         let mut last_uses: Vec<(MemberId, i64)> = Vec::new();

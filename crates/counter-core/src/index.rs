@@ -43,38 +43,22 @@ impl List {
 
 /// The row of one entry.
 pub(crate) fn entry(member: &str, id: &[u8]) -> Range {
-    Range {
-        prefix: List::Entries.key(member, &[id]),
-        from: Vec::new(),
-        limit: 1,
-    }
+    Range::first(List::Entries.key(member, &[id]), 1)
 }
 
 /// The subjects that a member has checked together with a document.
 pub(crate) fn joined(member: &str, document: &[u8]) -> Range {
-    Range {
-        prefix: List::Joined.key(member, &[document]),
-        from: Vec::new(),
-        limit: MAX_JOINED,
-    }
+    Range::first(List::Joined.key(member, &[document]), MAX_JOINED)
 }
 
 /// The most recently used links of a phone, card or device.
 pub fn links(identifier: &[u8], limit: usize) -> Range {
-    Range {
-        prefix: [b"l", identifier].concat(),
-        from: Vec::new(),
-        limit,
-    }
+    Range::first([b"l", identifier].concat(), limit)
 }
 
 /// Those of [`links`] whose user has since defaulted.
 pub(crate) fn defaulted_links(identifier: &[u8], limit: usize) -> Range {
-    Range {
-        prefix: [b"f", identifier].concat(),
-        from: Vec::new(),
-        limit,
-    }
+    Range::first([b"f", identifier].concat(), limit)
 }
 
 /// The prefix of a key in [`links`] or [`defaulted_links`], and the rest.

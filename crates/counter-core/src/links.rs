@@ -62,11 +62,7 @@ impl Links {
             return;
         };
 
-        let least = Range {
-            prefix: prefix.to_vec(),
-            from: Vec::new(),
-            limit: 0,
-        };
+        let least = Range::first(prefix.to_vec(), 0);
         for (_, links) in self
             .0
             .range_mut(least..)

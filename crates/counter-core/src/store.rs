@@ -34,6 +34,15 @@ pub struct Range {
 }
 
 impl Range {
+    /// The first `limit` rows whose keys begin with `prefix`.
+    pub(crate) const fn first(prefix: Vec<u8>, limit: usize) -> Self {
+        Self {
+            prefix,
+            from: Vec::new(),
+            limit,
+        }
+    }
+
     /// The least key.
     pub fn start(&self) -> Vec<u8> {
         [&self.prefix[..], &self.from].concat()

@@ -25,7 +25,7 @@ pub(crate) fn page(member: &str, from: &[u8]) -> Range {
 
 /// The row of one tombstone.
 pub(crate) fn of_entry(member: &str, id: &[u8]) -> Range {
-    only(key(member, id))
+    Range::first(key(member, id), 1)
 }
 
 pub(crate) fn read((key, value): (&[u8], &[u8])) -> Tombstone {
@@ -149,7 +149,7 @@ impl Transaction {
         let rows = self.range(&oldest()).into_iter();
         let expired = rows.filter(|(key, _)| time_in(&key[BY_TIME.len()..]) + KEPT <= self.now);
         expired
-            .map(|(key, value)| (key.to_vec(), only(value.to_vec())))
+            .map(|(key, value)| (key.to_vec(), Range::first(value.to_vec(), 1)))
             .collect()
     }
 }
@@ -158,20 +158,8 @@ fn key(member: &str, id: &[u8]) -> Vec<u8> {
     [&b"t"[..], member.as_bytes(), &[0], id].concat()
 }
 
-const fn only(key: Vec<u8>) -> Range {
-    Range {
-        prefix: key,
-        from: Vec::new(),
-        limit: 1,
-    }
-}
-
 fn oldest() -> Range {
-    Range {
-        prefix: BY_TIME.to_vec(),
-        from: Vec::new(),
-        limit: MAX_BATCH,
-    }
+    Range::first(BY_TIME.to_vec(), MAX_BATCH)
 }
 
 fn time_in(bytes: &[u8]) -> i64 {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use interlock_record::{MemberId, Span};
 use interlock_rules::charter::Charters;
-use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow};
+use interlock_rules::policy::Policy;
+use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow, time};
 use prost::{DecodeError, Message as _};
 
 use crate::changes::Touched;
@@ -186,6 +187,12 @@ impl Transaction {
         rows
     }
 
+    /// The subjects that the index rows in a range name.
+    pub(crate) fn subjects_in(&self, range: &Range) -> impl Iterator<Item = Pseudonym> + use<'_> {
+        let rows = self.range(range).into_iter();
+        rows.map(|(_, value)| index::split(value).0.to_vec())
+    }
+
     /// The last key that was read of a range, if the store may have more.
     pub(crate) fn cut_at(&self, range: &Range) -> Option<&[u8]> {
         if !self.ranges.is_cut(range) {
@@ -243,6 +250,11 @@ impl Transaction {
     /// The row that the commit adds to a member's list of changes. Even an empty one gets a mark.
     pub(crate) fn changes_of(&mut self, member: &str) -> &mut Changes {
         self.changes.entry(member.to_owned()).or_default()
+    }
+
+    /// The policy in force.
+    pub fn policy(&self) -> &Policy {
+        self.consortium.charters.policy_at(time(self.now))
     }
 
     /// The number of the current day in UTC.

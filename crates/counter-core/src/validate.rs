@@ -1,6 +1,6 @@
 //! The limits on a call. Operations rely on what is checked here.
 
-use interlock_record::{IdType, MemberId, Time};
+use interlock_record::{MemberId, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -11,7 +11,7 @@ use interlock_wire::v1::{self, ActivityKind};
 use tonic::Status;
 
 use crate::index::HASH_BYTES;
-use crate::operations::identifiers;
+use crate::operations::{identifiers, is_shareable};
 
 const MAX_SEALED_BYTES: usize = 256;
 /// The most pseudonyms of one identifier.
@@ -119,11 +119,10 @@ fn person(identifiers: &[Identifier], shared: &[u32]) -> Checked {
         require(!pseudonyms.is_empty(), "a pseudonym for each identifier")?;
         hashes(pseudonyms, MAX_PEPPERS)?;
     }
-    let is_shared =
-        |it: &Identifier| IdType::try_from(it.id_type()).is_ok_and(|it| !it.is_document());
+
     let are_shared = shared
         .iter()
-        .all(|index| identifiers.get(*index as usize).is_some_and(is_shared));
+        .all(|index| identifiers.get(*index as usize).is_some_and(is_shareable));
     require(
         are_shared && shared.is_sorted_by(|a, b| a < b),
         "ascending indexes of phones, cards and devices",

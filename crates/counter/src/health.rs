@@ -67,11 +67,10 @@ async fn examine(store: &Store, consortium: Arc<Consortium>) -> Result<Health, S
         })
         .await?;
 
-    let charters = &rows.consortium.charters;
-    let members = charters.member_ids().iter();
+    let members = rows.consortium.charters.member_ids().iter();
     Ok(Health {
         database: store.checks().await?,
-        has_supported_policy: charters.policy_at(time(rows.now)).has_case_disputes(),
+        has_supported_policy: rows.policy().has_case_disputes(),
         groups: rows.reporting_groups(),
         used: members
             .map(|it| (*it, rows.used(it.as_str()).unsigned_abs()))

@@ -162,14 +162,12 @@ impl Counter {
             charter,
             ..
         } = options.clone();
-        let problem = watch::Sender::new(None);
-        let meters = Meters::new();
         let shared = Arc::new(InstanceState {
             options,
             consortium,
-            problem,
+            problem: watch::Sender::new(None),
             commits_fail: false.into(),
-            meters,
+            meters: Meters::new(),
             unverified_marks: Mutex::default(),
         });
         let sweeper = Worker::new(&shared);
@@ -395,26 +393,25 @@ impl Service {
             (charter, charters as usize),
             operation,
         );
-        let is_check = call.operation.is_check();
-        let mut response =
-            Self::run(if is_check { &self.checks } else { &self.others }, call).await?;
-
-        self.proofs.prove(member, &mut response);
-        Ok(CallResponse {
-            rejected,
-            ..response
-        })
-    }
-
-    async fn run(queue: &mpsc::Sender<Queued>, call: Call) -> Result<CallResponse, Status> {
-        let (caller, answer) = oneshot::channel();
+        let queue = if call.operation.is_check() {
+            &self.checks
+        } else {
+            &self.others
+        };
         let unavailable = || {
             refusal(
                 ErrorReason::CounterUnavailable,
                 "the counter is overloaded or stopping",
             )
         };
+        let (caller, answer) = oneshot::channel();
         queue.try_send((call, caller)).map_err(|_| unavailable())?;
-        answer.await.map_err(|_| unavailable())?
+        let mut response = answer.await.map_err(|_| unavailable())??;
+
+        self.proofs.prove(member, &mut response);
+        Ok(CallResponse {
+            rejected,
+            ..response
+        })
     }
 }

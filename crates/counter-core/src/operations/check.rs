@@ -11,7 +11,6 @@ use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
 use super::{Call, Found, entries, identifiers, owned, pseudonyms};
-use crate::store::Pseudonym;
 use crate::transaction::Transaction;
 
 /// How many of a member's answers about one person are kept, in case it deletes the latest applications.
@@ -32,7 +31,12 @@ impl Call {
             .expect("the request was validated");
         self.charge_and_log("CHECK", person, rows)?;
 
-        let earlier = self.entries_of_case(person, draft, rows);
+        // The caller's entries about this person that have the application's case number.
+        let subjects = pseudonyms(person);
+        let earlier: Vec<_> = entries(&subjects, rows)
+            .filter(|(_, it)| it.member == self.member() && draft.ids.contains(&it.id))
+            .map(owned)
+            .collect();
         let (subject, application, is_known) = self.record(draft, &earlier, rows);
         let recorded: Found<'_> = (&subject, &application);
         link_shared_identifiers(check, draft, recorded, rows);
@@ -43,11 +47,7 @@ impl Call {
         } else {
             self.repeats(check, recorded, rows)
         };
-        let answer = Answer {
-            is_recovering: rows.recovering_until().is_some(),
-            is_partial: rows.is_partial(),
-            ..rows.answer(self.feed.member, person, &check.shared)
-        };
+        let answer = rows.answer(self.feed.member, person, &check.shared);
         self.store_answer(check, recorded, &answer, &repeats, rows);
 
         if is_known {
@@ -58,20 +58,6 @@ impl Call {
         response.known = is_known;
         response.id = application.id;
         Ok(())
-    }
-
-    /// The caller's entries about this person that have the application's case number.
-    fn entries_of_case(
-        &self,
-        person: &[Identifier],
-        draft: &Draft,
-        rows: &Transaction,
-    ) -> Vec<(Pseudonym, Entry)> {
-        let subjects = pseudonyms(person);
-        entries(&subjects, rows)
-            .filter(|(_, it)| it.member == self.member() && draft.ids.contains(&it.id))
-            .map(owned)
-            .collect()
     }
 
     /// Stores the answer with its application, and drops the caller's answers beyond [`MAX_ANSWERS`].

@@ -8,7 +8,6 @@ use interlock_wire::counter::{
 use tonic::Status;
 
 use super::{Call, entries, identifiers, list, owned, pseudonyms};
-use crate::index;
 use crate::retention::MAX_ENTRIES;
 use crate::store::Query;
 use crate::transaction::Transaction;
@@ -104,11 +103,7 @@ impl Call {
         }
 
         let ranges = link_ranges(identifier, MAX_LINKS_DISPUTED);
-        let users: BTreeSet<_> = ranges
-            .iter()
-            .flat_map(|it| rows.range(it))
-            .map(|(_, it)| index::split(it).0.to_vec())
-            .collect();
+        let users: BTreeSet<_> = ranges.iter().flat_map(|it| rows.subjects_in(it)).collect();
         let links = entries(&users, rows).filter(|(_, it)| {
             identifier.pseudonyms.contains(&it.linked) && self.may_dispute(it, rows)
         });
@@ -141,13 +136,12 @@ impl Call {
     }
 
     pub(super) fn may_dispute(&self, entry: &Entry, rows: &Transaction) -> bool {
-        let policy = rows.consortium.charters.policy_at(time(rows.now));
         entry.closed_at.is_none()
             && entry.dispute.is_none()
             && entry
                 .member
                 .parse()
-                .is_ok_and(|owner| policy.may_dispute(self.feed.member, owner))
+                .is_ok_and(|owner| rows.policy().may_dispute(self.feed.member, owner))
     }
 
     pub(super) fn new_dispute(
@@ -156,16 +150,11 @@ impl Call {
         ground: i32,
         rows: &Transaction,
     ) -> EntryDispute {
-        let period = rows
-            .consortium
-            .charters
-            .policy_at(time(rows.now))
-            .dispute_deadline;
         EntryDispute {
             member: self.member().to_owned(),
             ground,
             since: rows.now,
-            deadline: rows.now + period.micros(),
+            deadline: rows.now + rows.policy().dispute_deadline.micros(),
             subject: subject.to_vec(),
             ..EntryDispute::default()
         }

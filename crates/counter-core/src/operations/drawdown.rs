@@ -54,7 +54,6 @@ impl Call {
         shared.retain(|index| !person[*index as usize].pseudonyms.is_empty());
 
         Ok(Answer {
-            is_recovering: rows.recovering_until().is_some(),
             is_partial,
             ..rows.answer(self.feed.member, &person, &shared)
         })

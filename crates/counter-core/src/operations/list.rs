@@ -7,7 +7,7 @@ use interlock_record::MemberId;
 use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
-    self, CallResponse, DisputeTotal, Entry, Identifier, MAX_BATCH, Usage, time,
+    self, CallResponse, DisputeTotal, Entry, Identifier, MAX_BATCH, Usage,
 };
 
 use super::{Call, Found, entries, pseudonyms};
@@ -20,11 +20,7 @@ const REPORTING_DAYS: i64 = 30;
 
 /// Asks for a range, and for the subjects that it names.
 pub(super) fn want(range: Range, rows: &Transaction, query: &mut Query) {
-    query.subjects.extend(
-        rows.range(&range)
-            .into_iter()
-            .map(|(_, it)| index::split(it).0.to_vec()),
-    );
+    query.subjects.extend(rows.subjects_in(&range));
     query.ranges.insert(range);
 }
 
@@ -85,14 +81,8 @@ impl Call {
                 response.usage = Some(self.usage(rows));
             }
             Some(Of::Opened(_)) => {
-                let subjects = rows
-                    .range(&page)
-                    .into_iter()
-                    .map(|(_, it)| it.to_vec())
-                    .collect();
-                let own = entries(&subjects, rows)
-                    .map(|(_, it)| it)
-                    .filter(|it| it.member == self.member());
+                let subjects = rows.subjects_in(&page).collect::<BTreeSet<_>>();
+                let own = subjects.iter().flat_map(|it| self.entries_under(it, rows));
                 response.entries = own
                     .filter(|it| it.dispute_results().next().is_some())
                     .map(shown)
@@ -129,11 +119,7 @@ impl Call {
         response: &mut CallResponse,
     ) {
         let subjects = pseudonyms(person);
-        let own = || {
-            entries(&subjects, rows)
-                .map(|(_, it)| it)
-                .filter(|it| it.member == self.member())
-        };
+        let own = || subjects.iter().flat_map(|it| self.entries_under(it, rows));
         response.entries = own().map(shown).collect();
         response.answer = own()
             .filter_map(|it| it.answer.as_ref())
@@ -198,7 +184,7 @@ impl Call {
 impl Transaction {
     /// How many groups of members have recently asked a question.
     pub fn reporting_groups(&self) -> u32 {
-        let policy = self.consortium.charters.policy_at(time(self.now));
+        let policy = self.policy();
         let recent = self
             .usage
             .iter()

@@ -22,8 +22,8 @@ use std::collections::BTreeSet;
 use interlock_wire::counter::{Draft, Entry, Loan};
 use interlock_wire::v1::WithdrawCause;
 
+use super::Call;
 use super::put::{close, latest_disputes};
-use super::{Call, owned};
 use crate::index;
 use crate::store::Pseudonym;
 use crate::transaction::Transaction;
@@ -122,7 +122,7 @@ impl Call {
         draft: &Draft,
         rows: &mut Transaction,
     ) -> Vec<(Pseudonym, Entry)> {
-        let mut entries: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
+        let mut entries = self.find_owned(&draft.ids, rows);
         remove_duplicates(draft, &mut entries, rows);
         if !entries.is_empty() || !is_shared(loan) {
             return entries;
@@ -213,8 +213,7 @@ impl Call {
 
         let others: BTreeSet<_> = documents
             .iter()
-            .flat_map(|document| rows.range(&index::joined(self.member(), document)))
-            .map(|(_, subject)| subject.to_vec())
+            .flat_map(|document| rows.subjects_in(&index::joined(self.member(), document)))
             .filter(|subject| !documents.contains(subject))
             .collect();
         others.into_iter().collect()

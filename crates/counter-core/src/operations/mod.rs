@@ -241,7 +241,7 @@ impl Call {
             ));
         };
 
-        if !charters.policy_at(time(rows.now)).has_case_disputes() {
+        if !rows.policy().has_case_disputes() {
             return Err(refusal(
                 ErrorReason::NeedsRules,
                 "a counter needs rules = 3 and policy version 3",
@@ -321,7 +321,7 @@ impl Call {
 
         let is_shared = |subject: &Vec<u8>| {
             let mut named = person.iter().filter(|it| it.pseudonyms.contains(subject));
-            named.all(|it| IdType::try_from(it.id_type()).is_ok_and(|it| !it.is_document()))
+            named.all(is_shareable)
         };
         let questions = pseudonyms(person).into_iter().map(|subject| {
             let suffix = if is_shared(&subject) {
@@ -392,6 +392,11 @@ impl Call {
         })
     }
 
+    /// The same as copies, so that the rows can be changed.
+    fn find_owned(&self, ids: &[Vec<u8>], rows: &Transaction) -> Vec<(Pseudonym, Entry)> {
+        self.find(ids, rows).map(owned).collect()
+    }
+
     /// The tombstones of the caller's deleted entries with these ids.
     fn tombstones(&self, ids: &[Vec<u8>], rows: &Transaction) -> impl Iterator<Item = Tombstone> {
         ids.iter()
@@ -460,6 +465,11 @@ pub fn offer(offered: &str, rows: &mut Transaction) -> anyhow::Result<()> {
 
 pub(crate) fn identifiers(person: Option<&Person>) -> &[Identifier] {
     person.map_or(&[], |it| &it.identifiers)
+}
+
+/// Whether it is a phone, card or device, which several people may use.
+pub(crate) fn is_shareable(identifier: &Identifier) -> bool {
+    IdType::try_from(identifier.id_type()).is_ok_and(|it| !it.is_document())
 }
 
 fn pseudonyms(person: &[Identifier]) -> BTreeSet<Pseudonym> {

@@ -11,11 +11,7 @@ use crate::transaction::Transaction;
 impl Call {
     pub(super) fn position_row(&self) -> Range {
         let prefix = [&b"q"[..], self.member().as_bytes(), &[0]].concat();
-        Range {
-            prefix,
-            from: Vec::new(),
-            limit: 1,
-        }
+        Range::first(prefix, 1)
     }
 
     /// Stores the position of a `Put`. One without updates gets the stored position.

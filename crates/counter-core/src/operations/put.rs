@@ -103,7 +103,7 @@ impl Call {
             }
             _ if is_trustee => {}
             Some(Action::Dispute(ground)) => {
-                for (subject, mut entry) in self.find(id, rows).map(owned).collect::<Vec<_>>() {
+                for (subject, mut entry) in self.find_owned(id, rows) {
                     if self.may_dispute(&entry, rows) {
                         entry.dispute = Some(self.new_dispute(&subject, *ground, rows));
                         rows.put(&subject, &entry);
@@ -128,7 +128,7 @@ impl Call {
                     documents,
                     ..draft.clone()
                 };
-                let same: Vec<_> = self.find(&draft.ids, rows).map(owned).collect();
+                let same = self.find_owned(&draft.ids, rows);
                 self.record(&draft, &same, rows);
             }
             Some(Action::Loan(loan)) => self.apply_loan(loan, rows),
@@ -247,7 +247,7 @@ impl Call {
         rows: &mut Transaction,
         change: impl Fn(&mut Entry),
     ) {
-        for (subject, mut entry) in self.find(ids, rows).map(owned).collect::<Vec<_>>() {
+        for (subject, mut entry) in self.find_owned(ids, rows) {
             change(&mut entry);
             rows.put(&subject, &entry);
         }
@@ -288,17 +288,15 @@ pub(super) fn close(entry: &mut Entry, cause: WithdrawCause, now: i64) {
 impl Transaction {
     /// Stores an entry. If it is a loan, this also adds, changes or removes its default.
     pub(super) fn put(&mut self, subject: &[u8], entry: &Entry) {
-        let is_same = |it: &Entry| it.id == entry.id && it.member == entry.member;
-        let old = self
-            .row(subject)
-            .and_then(|row| row.entries.iter().find(|it| is_same(it)));
+        let old = self.entry(&entry.member, subject, &entry.id);
         if old == Some(entry) {
             return;
         }
 
         let old = old.cloned();
         self.update(subject, |row| {
-            row.entries.retain(|it| !is_same(it));
+            row.entries
+                .retain(|it| it.id != entry.id || it.member != entry.member);
             row.entries.push(entry.clone());
         });
         self.note_default(old.as_ref(), entry);

@@ -8,8 +8,8 @@ use interlock_record::Span;
 use interlock_wire::counter::{Copies, Entry, EntryDispute, Expiry, Tombstone};
 use interlock_wire::v1::WithdrawCause;
 
+use super::Call;
 use super::recheck::EntriesById;
-use super::{Call, owned};
 use crate::store::{Pseudonym, Query};
 use crate::tombstones;
 use crate::transaction::Transaction;
@@ -175,7 +175,7 @@ impl Call {
 
     /// Opens a dispute from the feeds on the caller's entry, with no more time than a new one would get.
     pub(super) fn carry(&self, ids: &[Vec<u8>], carried: &EntryDispute, rows: &mut Transaction) {
-        for (subject, entry) in self.find(ids, rows).map(owned).collect::<Vec<_>>() {
+        for (subject, entry) in self.find_owned(ids, rows) {
             let new = self.new_dispute(&subject, carried.ground, rows);
             let dispute = EntryDispute {
                 member: carried.member.clone(),

@@ -138,11 +138,13 @@ impl ApplyInputs<'_> {
 
     /// The measure in force, or the greatest below it that needs no confirmation or has one.
     fn decided(&self, in_force: Measure, at: Time) -> Applied {
-        let measure = up_to(in_force).find(|measure| !self.needs_person(*measure, at));
+        let measure = Measure::ALL
+            .iter()
+            .copied()
+            .rfind(|it| *it <= in_force && !self.needs_person(*it, at));
         let measure = measure.unwrap_or(Measure::None);
         let because = if measure < in_force {
-            let refused = self.refusal(in_force, at).is_some();
-            if refused {
+            if self.refusal(in_force, at).is_some() {
                 AppliedReason::Refused
             } else {
                 AppliedReason::Waits
@@ -211,10 +213,10 @@ impl ApplyInputs<'_> {
                 .limit(measure, at)
                 .is_some_and(|limit| limit.measure < measure && !is_braked(limit))
             || self.refusal(measure, at).is_some();
-        (!settled && self.needs_person(measure, at))
-            .then(|| Time::from_micros(latest.at))
-            .flatten()
-            .map(|since| Proposal { measure, since })
+        if settled || !self.needs_person(measure, at) {
+            return None;
+        }
+        Time::from_micros(latest.at).map(|since| Proposal { measure, since })
     }
 
     /// Since when the announced measure is at least `measure`, if the policy requires a person for
@@ -302,15 +304,6 @@ fn holding(act: Option<&ActRow>, decided: Measure, at: Time) -> Option<&ActRow> 
     let gives_way =
         |act: &ActRow| act.yields && decided >= LEAST_GUARDED && decided > act.measure();
     act.filter(|act| act.holds(at) && !gives_way(act))
-}
-
-/// The measures from `measure` down.
-fn up_to(measure: Measure) -> impl Iterator<Item = Measure> {
-    Measure::ALL
-        .iter()
-        .rev()
-        .copied()
-        .filter(move |other| *other <= measure)
 }
 
 #[cfg(test)]

@@ -58,14 +58,14 @@ impl ApprovalRow {
         if !is_named && !old.documents().chain(new.row.documents()).any(was_seen) {
             return false;
         }
-        let mut before = identifying(old.identifier_tags(old.epoch));
+        let mut before = identifying(old.as_registered());
         if is_named {
             // The customer may have been removed in between.
             before.extend(identifying(self.target().identifiers));
         }
-        let after = identifying(new.row.identifier_tags(new.row.epoch));
+        let after = identifying(new.row.as_registered());
         let is_dropped = |it: &IdentifierTags| {
-            it.all.iter().any(|tag| was_seen(*tag)) && !it.all.iter().any(|tag| new.row.has(*tag))
+            it.all.iter().any(|tag| was_seen(*tag)) && !new.row.has_identifier(it)
         };
         let is_added =
             |it: &IdentifierTags| !it.all.iter().any(|tag| was_seen(*tag) || old.has(*tag));

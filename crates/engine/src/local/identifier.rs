@@ -1,5 +1,7 @@
 //! An identifier as the engine sees it: its type, and its tag under each pepper.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{IdType, Normalised, SubjectTag};
 use interlock_types::identifiers::ID_PREFERENCE;
 
@@ -41,6 +43,11 @@ impl IdentifierTags {
         self.id_type.is_none_or(IdType::is_document)
     }
 
+    /// Whether one of its tags is among these.
+    pub(crate) fn is_in(&self, tags: &BTreeSet<SubjectTag>) -> bool {
+        self.all.iter().any(|tag| tags.contains(tag))
+    }
+
     /// The position of the type in [`ID_PREFERENCE`]; an unknown type comes last.
     pub fn rank(&self) -> usize {
         rank(self.id_type)
@@ -50,6 +57,19 @@ impl IdentifierTags {
 /// The sort key of a borrower's identifiers, the preferred one first. It does not depend on the pepper.
 pub fn preference_key(value: &Normalised) -> (usize, &[u8]) {
     (rank(Some(value.id_type())), value.reveal().as_bytes())
+}
+
+/// Tags in the form in which rows list them.
+pub(crate) fn tag_bytes<'a>(tags: impl IntoIterator<Item = &'a SubjectTag>) -> Vec<Vec<u8>> {
+    tags.into_iter().map(|tag| tag.0.to_vec()).collect()
+}
+
+/// The tags that a row lists.
+pub(crate) fn read_tags(stored: &[Vec<u8>]) -> BTreeSet<SubjectTag> {
+    stored
+        .iter()
+        .filter_map(|bytes| SubjectTag::from_slice(bytes))
+        .collect()
 }
 
 fn rank(id_type: Option<IdType>) -> usize {

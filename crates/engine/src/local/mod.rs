@@ -25,6 +25,7 @@ pub use approval::{APPROVAL_LIFETIME, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS};
 pub use audit::{AuditDetail, AuditEntry, append_audit};
 pub use borrower::{MAX_PRINCIPAL_REASONS, PrincipalReason, Reports, TagReports};
 pub use identifier::{IdentifierTags, preference_key};
+pub(crate) use identifier::{read_tags, tag_bytes};
 pub(crate) use moves::Account;
 pub use moves::{MAX_MOVE_EXAMPLES, MeasureMoves, MoveGroup};
 pub use overlay::Overlay;

@@ -143,7 +143,7 @@ fn check(home: Country, text: &str, most: usize) -> Result<(), InvalidActor> {
     if text.trim().is_empty() || text.len() > most {
         return Err(InvalidActor::Length {
             most,
-            got: text.trim().len().max(text.len()),
+            got: text.len(),
         });
     }
     if text.chars().any(char::is_control) {

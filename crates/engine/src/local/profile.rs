@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{IdType, Measure, SubjectTag, Time};
 
-use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings, MAX_OVERRIDE};
+use super::{ActKind, IdentifierTags, LEAST_GUARDED, LocalSettings, MAX_OVERRIDE, read_tags};
 use crate::ledger::rows::{
     ActRow, CustomerRow, DecisionRow, IdentifierRow, LocalRow, ScopeRow, StoredRow, TransitionRow,
 };
@@ -233,11 +233,10 @@ impl Profile {
     /// The tags outside this profile that the person's exemption or override also covers.
     pub fn also_covered(&self, kind: ActKind) -> BTreeSet<SubjectTag> {
         let covered = self.tags.iter().filter_map(|rows| self.action(kind, rows));
-        let covered = covered.flat_map(|(_, act)| &act.covers);
-        let covered = covered.filter_map(|tag| SubjectTag::from_slice(tag));
-        covered
-            .filter(|tag| self.tags.iter().all(|rows| rows.tag != *tag))
-            .collect()
+        let covered: BTreeSet<_> = covered
+            .flat_map(|(_, act)| read_tags(&act.covers))
+            .collect();
+        &covered - &self.subjects()
     }
 
     /// The stored exemptions or overrides that are not another person's, superseded or displaced.
@@ -278,10 +277,7 @@ impl Profile {
 
     /// Whether nothing shows that an action was made for someone else.
     fn is_holder(&self, act: &ActRow) -> bool {
-        let undocumented = self
-            .customers
-            .values()
-            .filter(|it| it.documents().next().is_none());
+        let undocumented = self.customers.values().filter(|it| !it.has_document());
         let mut own = self
             .documents()
             .map(|rows| rows.tag)
@@ -398,9 +394,21 @@ impl LocalRow {
 impl CustomerRow {
     /// The newest tag of the preferred identifier.
     pub fn preferred(&self) -> Option<SubjectTag> {
+        self.as_registered().first().map(|it| it.current)
+    }
+
+    /// The customer's identifiers in the pepper epoch of the registration.
+    pub(crate) fn as_registered(&self) -> Vec<IdentifierTags> {
         self.identifier_tags(self.epoch)
-            .first()
-            .map(|it| it.current)
+    }
+
+    pub(crate) fn has_document(&self) -> bool {
+        self.documents().next().is_some()
+    }
+
+    /// Whether the customer has one of an identifier's tags.
+    pub(crate) fn has_identifier(&self, identifier: &IdentifierTags) -> bool {
+        identifier.all.iter().any(|tag| self.has(*tag))
     }
 
     /// The customer's identifiers while `epoch` is current. In a row without identifiers, each tag

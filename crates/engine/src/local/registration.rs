@@ -120,7 +120,7 @@ impl ActionMoves {
         let is_same = |old: &CustomerRow| {
             is_update && (&old.tags, &old.identifiers) == (&new.row.tags, &new.row.identifiers)
         };
-        let mut documents = new.row.identifier_tags(new.row.epoch);
+        let mut documents = new.row.as_registered();
         documents.retain(IdentifierTags::is_document);
         let id_numbers = documents
             .iter()
@@ -138,9 +138,8 @@ impl ActionMoves {
         let old = old.unwrap_or_default();
         let profile = Profile::read(ledger, &[], Some(new.reference), old.epoch)?;
         let linked = Profile::read(ledger, &documents, None, new.row.epoch)?;
-        planned.documents_replaced = is_update
-            && old.documents().next().is_some()
-            && !old.documents().any(|tag| new.row.has(tag));
+        planned.documents_replaced =
+            is_update && old.has_document() && !old.documents().any(|tag| new.row.has(tag));
 
         let mut planner = Planner {
             ledger,
@@ -218,11 +217,4 @@ fn displaced_actions(local: &LocalRow, kind: ActKind) -> &[ActRow] {
     } else {
         &[]
     }
-}
-
-fn tags(stored: &[Vec<u8>]) -> Tags {
-    stored
-        .iter()
-        .filter_map(|bytes| SubjectTag::from_slice(bytes))
-        .collect()
 }

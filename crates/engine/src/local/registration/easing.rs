@@ -2,21 +2,20 @@
 
 use interlock_record::{Measure, SubjectTag};
 
-use super::{ActKind, ActionFate, ActionMove, Planner, Tags, tags};
+use super::{ActKind, ActionFate, ActionMove, Planner, Tags};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::ActRow;
-use crate::local::{LEAST_GUARDED, MAX_OVERRIDE};
+use crate::local::{LEAST_GUARDED, MAX_OVERRIDE, read_tags};
 
 impl Planner<'_> {
     /// The tags on which an approved action gives way once it covers the new documents.
     pub(super) fn unreviewed(&self, act: &ActRow, covered: &Tags) -> Tags {
-        let mut unreviewed = tags(&act.unreviewed);
+        let mut unreviewed = read_tags(&act.unreviewed);
         let is_approved = !(act.yields && unreviewed.is_empty());
         let is_limited = self.settings.four_eyes && is_approved && act.measure() < MAX_OVERRIDE;
-        let identifiers = self.new.row.identifier_tags(self.new.row.epoch);
+        let identifiers = self.new.row.as_registered();
         for document in identifiers.iter().filter(|it| it.may_be_document()) {
-            let is_in = |set: &Tags| document.all.iter().any(|tag| set.contains(tag));
-            if is_in(&unreviewed) || (is_limited && !is_in(covered)) {
+            if document.is_in(&unreviewed) || (is_limited && !document.is_in(covered)) {
                 unreviewed.extend(&document.all);
             }
         }

@@ -2,20 +2,20 @@
 
 use super::{IdentifierTags, Planner, Tags};
 use crate::ledger::LedgerError;
-use crate::ledger::rows::ActRow;
+use crate::ledger::rows::{ActRow, CustomerRow};
 
 impl Planner<'_> {
     /// Whether an action reached a customer without a document only through an identifier that they
     /// share with another such customer.
     pub(super) fn may_be_anothers(&self, act: &ActRow, holder: &Tags) -> Result<bool, LedgerError> {
         if act.customer.as_deref() == Some(self.new.reference)
-            || self.old.documents().next().is_some()
+            || self.old.has_document()
             || self.new.row.documents().any(|tag| holder.contains(&tag))
         {
             return Ok(false);
         }
         let others = self.other_accounts(holder.iter().copied())?;
-        Ok(others.iter().any(|it| it.documents().next().is_none()))
+        Ok(others.iter().any(|it| !it.has_document()))
     }
 
     /// Whether a document is kept, or the first is added. Without any, another identifier must be kept.
@@ -25,18 +25,18 @@ impl Planner<'_> {
         if old.documents().any(|tag| new.has(tag)) || new.documents().any(|tag| old.has(tag)) {
             return true;
         }
-        if new.documents().next().is_none() {
-            return old.documents().next().is_none() && old.subjects().any(|tag| new.has(tag));
+        if !new.has_document() {
+            return !old.has_document() && old.subjects().any(|tag| new.has(tag));
         }
         // An identifier of unknown type may have been a document.
-        let identifiers = old.identifier_tags(old.epoch);
+        let identifiers = old.as_registered();
         let mut documents = identifiers.iter().filter(|it| it.may_be_document());
-        documents.all(|it| it.all.iter().any(|tag| new.has(*tag)))
+        documents.all(|it| new.has_identifier(it))
     }
 
     /// The new documents; without one, the identifiers that no other customer has, or else all.
     pub(super) fn identity(&self) -> Result<Vec<IdentifierTags>, LedgerError> {
-        let all = self.new.row.identifier_tags(self.new.row.epoch);
+        let all = self.new.row.as_registered();
         let mut found = self.documents.clone();
         if found.is_empty() {
             for identifier in &all {
@@ -50,10 +50,10 @@ impl Planner<'_> {
 
     /// An earlier holder's tags. A phone, card or device identifies only a customer without a document.
     pub(super) fn still_identifying(&self, holder: &Tags) -> Tags {
-        if self.new.row.documents().next().is_none() {
+        if !self.new.row.has_document() {
             return holder.clone();
         }
-        let identifiers = [self.old, self.new.row].map(|row| row.identifier_tags(row.epoch));
+        let identifiers = [self.old, self.new.row].map(CustomerRow::as_registered);
         let shared = identifiers
             .iter()
             .flatten()

@@ -2,10 +2,10 @@
 
 use interlock_record::SubjectTag;
 
-use super::{ActKind, ActionFate, ActionMove, Planner, RegistrationKind, Tags, tags};
+use super::{ActKind, ActionFate, ActionMove, Planner, RegistrationKind, Tags};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{ActRow, LocalRow};
-use crate::local::{IdentifierTags, LEAST_GUARDED};
+use crate::local::{IdentifierTags, LEAST_GUARDED, read_tags, tag_bytes};
 
 /// The most overrides that wait behind another on one document.
 const MAX_DISPLACED: usize = 8;
@@ -18,8 +18,8 @@ impl Planner<'_> {
         source: SubjectTag,
         act: &ActRow,
     ) -> Result<(), LedgerError> {
-        let holder = tags(&act.holder);
-        let covered = &tags(&act.covers) | &Tags::from([source]);
+        let holder = read_tags(&act.holder);
+        let covered = &read_tags(&act.covers) | &Tags::from([source]);
         let is_correction = self.new.kind == RegistrationKind::Correction;
         let note = |fate, subject| ActionMove {
             fate,
@@ -29,6 +29,8 @@ impl Planner<'_> {
             subject,
         };
 
+        let left_behind = note(ActionFate::LeftBehind, source);
+
         let is_on_placeholder = if holder.is_empty() {
             self.settings.placeholders.contains(&source)
         } else {
@@ -37,9 +39,7 @@ impl Planner<'_> {
         if is_on_placeholder && !self.is_only_owner(&covered)? {
             let own = self.new.row.subjects().collect();
             self.replace_copies(kind, act.audit, &own, None)?;
-            self.planned
-                .moves
-                .push(note(ActionFate::LeftBehind, source));
+            self.planned.moves.push(left_behind);
             return Ok(());
         }
 
@@ -54,18 +54,14 @@ impl Planner<'_> {
                         .any(|it| it.audit == act.audit);
             }
             if !still_applies {
-                self.planned
-                    .moves
-                    .push(note(ActionFate::LeftBehind, source));
+                self.planned.moves.push(left_behind);
             }
             return Ok(());
         }
 
         if self.may_be_anothers(act, &holder)? {
             if !self.documents.is_empty() || !holder.iter().any(|tag| self.new.row.has(*tag)) {
-                self.planned
-                    .moves
-                    .push(note(ActionFate::LeftBehind, source));
+                self.planned.moves.push(left_behind);
             }
             return Ok(());
         }
@@ -76,24 +72,20 @@ impl Planner<'_> {
             if covered.iter().any(|tag| self.new.row.has(*tag)) {
                 return Ok(());
             }
-            let has_old_documents = self.old.documents().next().is_some();
+            let has_old_documents = self.old.has_document();
             if has_old_documents && !self.old.documents().any(|it| it == source) {
-                self.planned
-                    .moves
-                    .push(note(ActionFate::LeftBehind, source));
+                self.planned.moves.push(left_behind);
                 return Ok(());
             }
             false
         } else {
-            identity
-                .iter()
-                .all(|it| it.all.iter().any(|tag| holder.contains(tag)))
+            identity.iter().all(|it| it.is_in(&holder))
         };
 
         let mut applies = is_in_place;
         let mut moved = act.clone();
         if !is_in_place {
-            let is_personal = !holder.is_empty() || self.old.documents().next().is_some();
+            let is_personal = !holder.is_empty() || self.old.has_document();
             let is_same = (is_personal && self.is_same_person())
                 || self.new.row.documents().any(|tag| holder.contains(&tag));
             let follows = is_same || self.restricts(kind, act)?;
@@ -106,9 +98,9 @@ impl Planner<'_> {
             if let Some(first) = targets.first() {
                 applies = true;
                 self.note_easing(kind, source, act)?;
-                moved.unreviewed = bytes(&self.unreviewed(act, &covered));
-                moved.holder = bytes(&(&self.still_identifying(&holder) | &targets));
-                moved.covers = bytes(&(&covered | &self.new.row.subjects().collect()));
+                moved.unreviewed = tag_bytes(&self.unreviewed(act, &covered));
+                moved.holder = tag_bytes(&(&self.still_identifying(&holder) | &targets));
+                moved.covers = tag_bytes(&(&covered | &self.new.row.subjects().collect()));
 
                 // A copy without a holder stays as it is: it is for anyone with that identifier.
                 let copies = if holder.is_empty() {
@@ -121,7 +113,7 @@ impl Planner<'_> {
                     self.store(kind, *tag, act.audit, Some(&moved))?;
                 }
 
-                if tags(&moved.holder) != holder {
+                if read_tags(&moved.holder) != holder {
                     let fate = if is_same || is_correction {
                         ActionFate::Followed
                     } else {
@@ -131,9 +123,7 @@ impl Planner<'_> {
                     self.planned.moves.push(note(fate, *new));
                 }
             } else {
-                self.planned
-                    .moves
-                    .push(note(ActionFate::LeftBehind, source));
+                self.planned.moves.push(left_behind);
             }
         }
 
@@ -172,15 +162,15 @@ impl Planner<'_> {
         let holders = if act.holder.is_empty() {
             wrong.clone()
         } else {
-            &tags(&act.holder) & &wrong
+            &read_tags(&act.holder) & &wrong
         };
         let Some(subject) = holders.first().or(wrong.first()).copied() else {
             return Ok(None);
         };
 
         let without = |act: &ActRow, dropped: &Tags| ActRow {
-            holder: bytes(&(&tags(&act.holder) - dropped)),
-            covers: bytes(&(&tags(&act.covers) - dropped)),
+            holder: tag_bytes(&(&read_tags(&act.holder) - dropped)),
+            covers: tag_bytes(&(&read_tags(&act.covers) - dropped)),
             ..act.clone()
         };
         let own = own.map(|own| without(&own, &wrong));
@@ -190,10 +180,8 @@ impl Planner<'_> {
             self.settings.four_eyes && kind == ActKind::Override && act.measure() >= LEAST_GUARDED;
         // An action that covers all of another customer's identifiers may have been taken for them.
         let may_be_theirs = self.possible_owners(act, &holders)?.iter().any(|account| {
-            let identifiers = account.identifier_tags(account.epoch);
-            identifiers
-                .iter()
-                .all(|it| it.all.iter().any(|tag| covered.contains(tag)))
+            let identifiers = account.as_registered();
+            identifiers.iter().all(|it| it.is_in(covered))
         });
         let stays = !holders.is_empty() && (needs_approval || may_be_theirs);
         let theirs = stays.then(|| without(act, &right));
@@ -220,10 +208,7 @@ impl Planner<'_> {
         let mut targets = Tags::new();
         for identifier in identity {
             // On a phone, card or device that others have too, the action would reach them.
-            let is_held = identifier
-                .all
-                .iter()
-                .any(|tag| tags(&act.holder).contains(tag));
+            let is_held = identifier.is_in(&read_tags(&act.holder));
             if !(identifier.is_document() || is_held || self.is_exclusive(identifier)?) {
                 return Ok(targets);
             }
@@ -249,8 +234,4 @@ impl Planner<'_> {
                 .as_ref()
                 .is_some_and(|it| it.is_not_for(self.new.reference))
     }
-}
-
-fn bytes(tags: &Tags) -> Vec<Vec<u8>> {
-    tags.iter().map(|tag| tag.0.to_vec()).collect()
 }

@@ -5,9 +5,10 @@
 
 use interlock_record::SubjectTag;
 
-use super::{ActKind, Planner, RegistrationKind, Tags, tags};
+use super::{ActKind, Planner, RegistrationKind, Tags};
 use crate::ledger::rows::{ActRow, CustomerRow};
 use crate::ledger::{LedgerError, customer_key, row};
+use crate::local::read_tags;
 
 impl Planner<'_> {
     /// Marks other customers' actions on the added documents as not taken for this customer.
@@ -18,7 +19,7 @@ impl Planner<'_> {
     ) -> Result<(), LedgerError> {
         for tag in self.added_by_correction() {
             for mut act in self.stored(kind, tag)? {
-                let copies = &tags(&act.covers) | &Tags::from([tag]);
+                let copies = &read_tags(&act.covers) | &Tags::from([tag]);
                 if !is_own(&act)
                     && !act.is_not_for(self.new.reference)
                     && !self.possible_owners(&act, &copies)?.is_empty()
@@ -35,7 +36,7 @@ impl Planner<'_> {
     pub(super) fn marked_as_own(&self, kind: ActKind, act: &ActRow) -> Result<ActRow, LedgerError> {
         let mut marked = act.clone();
         let mut reached = Vec::new();
-        for tag in tags(&act.holder) {
+        for tag in read_tags(&act.holder) {
             reached.extend(self.local(tag)?.customers);
         }
         for tag in self.added_by_correction() {
@@ -63,7 +64,7 @@ impl Planner<'_> {
         act: &ActRow,
         under: &Tags,
     ) -> Result<Vec<CustomerRow>, LedgerError> {
-        let holder = tags(&act.holder);
+        let holder = read_tags(&act.holder);
         let mut owners = Vec::new();
         for tag in under
             .iter()
@@ -86,7 +87,7 @@ impl Planner<'_> {
         let added = self
             .documents
             .iter()
-            .filter(|it| is_correction && !it.all.iter().any(|tag| self.old.has(*tag)));
+            .filter(|it| is_correction && !self.old.has_identifier(it));
         added.flat_map(|it| it.all.iter().copied()).collect()
     }
 }

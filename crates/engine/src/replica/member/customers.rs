@@ -1,21 +1,23 @@
 //! This member's customers: whose identifier a subject is, by the platform's own references. Nothing of it leaves the
 //! node, and no decision of the consortium depends on it.
 
-use interlock_record::{Measure, SubjectTag, Time};
+use std::collections::BTreeSet;
+
+use interlock_record::{Measure, SubjectTag};
 use interlock_rules::charter::Charters;
-use interlock_types::audit::AuditFacts;
 
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
 use crate::ledger::{Column, Draft, LedgerError, MetaKey, customer_key};
 use crate::local::{
-    ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, AuditEntry, Registration,
-    RegistrationKind, RegistrationWarning, append_audit,
+    ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, Registration, RegistrationKind,
+    RegistrationWarning,
 };
 use crate::replica::decide::{Decisions, recheck_queue};
 use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
 use crate::replica::member::acts::drop_outdated_requests;
+use crate::replica::publish::reader;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::revisit::{RevisitCause, revisit_all};
 use crate::replica::step::interface::{CustomerDraft, CustomersChange, CustomersChanged};
@@ -63,38 +65,38 @@ pub(crate) fn change_customers(
             let mut pending = ApprovalRow::pending(&work.draft, work.now)?;
 
             for (index, customer) in customers.into_iter().enumerate() {
-                let key = customer_key(&customer.reference);
-                let stored = work.draft.row::<CustomerRow>(&key)?;
+                let stored = work.customer(&customer.reference)?;
                 let row = customer.row_after(stored.as_ref(), kind, &decisions.settings);
                 let new = Registration {
                     reference: &customer.reference,
                     row: &row,
                     kind,
                 };
+                let empty = CustomerRow::default();
+                let old = stored.as_ref().unwrap_or(&empty);
                 let moves = ActionMoves::plan(&work.draft, new, &decisions.settings, work.now)?;
                 changed
                     .warnings
                     .extend(moves.warnings().map(|warning| (index, warning)));
-                if kind == RegistrationKind::Correction && omits_flagged_document(new, feeds, work)?
+                if kind == RegistrationKind::Correction
+                    && omits_flagged_document(old, &row, reader(feeds, work))?
                 {
                     changed
                         .warnings
                         .push((index, RegistrationWarning::WrongDocumentFlagged));
                 }
 
-                // The audit and the check of requests need the earlier registration, which `add` replaces.
-                audit_registration(new, &person, decisions, work)?;
+                audit_registration(stored.as_ref(), new, &person, decisions, work)?;
                 store_moves(&moves, &person, work)?;
-                for id in drop_outdated_requests(&mut pending, new, &person, work)? {
+                for id in drop_outdated_requests(&mut pending, old, new, &person, work)? {
                     changed
                         .warnings
                         .push((index, RegistrationWarning::RequestDropped(id)));
                 }
 
-                let rows = (stored, row);
                 add(
                     (index, customer.reference),
-                    rows,
+                    (stored, row),
                     &mut changed,
                     decisions,
                     feeds,
@@ -127,44 +129,31 @@ pub(crate) fn change_customers(
 
 /// Whether this member has a live flag under a document that a registration omits.
 fn omits_flagged_document(
-    new: Registration<'_>,
-    feeds: &Feeds,
-    work: &Work<'_>,
+    old: &CustomerRow,
+    new: &CustomerRow,
+    reader: EvidenceReader<'_>,
 ) -> Result<bool, LedgerError> {
-    let old = work
-        .draft
-        .row::<CustomerRow>(&customer_key(new.reference))?
-        .unwrap_or_default();
-    let charters = &feeds.charters;
-    let member = feeds.own.member;
-    let reader = EvidenceReader {
-        ledger: &work.draft,
-        charters,
-        member,
-        now: work.now,
-    };
-    let omitted = reader.history(old.documents().filter(|tag| !new.row.has(*tag)))?;
+    let omitted = reader.history(old.documents().filter(|tag| !new.has(*tag)))?;
     Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
 
-/// Audits a correction or a change of group by anyone, and any other change by a person. The ledger
-/// must still have the earlier registration.
+/// Audits a correction or a change of group by anyone, and any other change by a person. `old` is the
+/// registration that it replaces.
 fn audit_registration(
+    old: Option<&CustomerRow>,
     new: Registration<'_>,
     person: &Actor,
     decisions: &Decisions,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let old = work
-        .draft
-        .row::<CustomerRow>(&customer_key(new.reference))?;
     let group = &new.row.group;
-    let changes_group = match &old {
+    let changes_group = match old {
         Some(old) => old.group != *group,
         None => decisions.settings.groups.contains_key(group),
     };
 
-    let old = old.unwrap_or_default();
+    let empty = CustomerRow::default();
+    let old = old.unwrap_or(&empty);
     let act =
         if new.kind == RegistrationKind::Correction && old.subjects().any(|it| !new.row.has(it)) {
             "CUSTOMER_CORRECTED"
@@ -181,13 +170,8 @@ fn audit_registration(
         detail.text = format!("from group {:?} to {group:?}", old.group);
         detail.facts.group = Some(group.clone());
     }
-    let entry = AuditEntry {
-        person,
-        act,
-        subject: new.row.preferred(),
-        detail,
-    };
-    append_audit(&mut work.draft, work.now, entry).map(drop)
+    work.append_audit(person, act, new.row.preferred(), detail)
+        .map(drop)
 }
 
 fn store_moves(
@@ -196,11 +180,7 @@ fn store_moves(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     for (tag, local) in &planned.rows {
-        if *local == LocalRow::default() {
-            work.draft.remove(Column::Local, tag.0.to_vec());
-        } else {
-            work.draft.put(tag.0.to_vec(), local);
-        }
+        work.store_local(*tag, local);
     }
 
     for &ActionMove {
@@ -227,20 +207,10 @@ fn store_moves(
             ),
         };
 
-        let detail = AuditDetail {
-            text: format!("{} of {measure} from entry {audit} {how}", kind.name()),
-            facts: AuditFacts {
-                measure: Some(measure.number().into()),
-                ..AuditFacts::default()
-            },
-        };
-        let entry = AuditEntry {
-            person,
-            act,
-            subject: Some(subject),
-            detail,
-        };
-        append_audit(&mut work.draft, work.now, entry)?;
+        let text = format!("{} of {measure} from entry {audit} {how}", kind.name());
+        let mut detail = AuditDetail::from(text);
+        detail.facts.measure = Some(measure.number().into());
+        work.append_audit(person, act, Some(subject), detail)?;
     }
     Ok(())
 }
@@ -284,7 +254,8 @@ fn add(
     work.draft.put(customer_key(&reference), &row);
     let group = row.group.clone();
     let member = MembershipRow { reference, group };
-    for subject in tags_of(known.iter().chain([&row])) {
+    let tags = known.iter().chain([&row]).flat_map(CustomerRow::subjects);
+    for subject in tags.collect::<BTreeSet<_>>() {
         let now = row.has(subject).then_some(&member);
         set_membership(subject, (&member.reference, now), decisions, feeds, work)?;
     }
@@ -306,42 +277,32 @@ fn remove(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
-    let key = customer_key(reference);
-    let Some(known) = work.draft.row::<CustomerRow>(&key)? else {
+    let Some(known) = work.customer(reference)? else {
         return Ok(false);
     };
 
     // Removing a customer also ends the limit of their group.
     if person.is_always_audited() || decisions.settings.groups.contains_key(&known.group) {
-        let subject = known.preferred();
-        let detail = AuditDetail::default();
-        let entry = AuditEntry {
+        work.append_audit(
             person,
-            act: "CUSTOMER_REMOVED",
-            subject,
-            detail,
-        };
-        append_audit(&mut work.draft, work.now, entry)?;
+            "CUSTOMER_REMOVED",
+            known.preferred(),
+            AuditDetail::default(),
+        )?;
     }
 
     decisions.customers.remove(&known);
     work.note_affected(known.subjects());
-    work.draft.remove(Column::Local, key);
-    if let Some((applied, subject)) = known.applied.zip(known.subjects().next()) {
-        journal(subject, (reference, false, measure(applied)), work)?;
+    work.draft.remove(Column::Local, customer_key(reference));
+    if let Some((applied, subject)) = known.applied.zip(known.subjects().next())
+        && measure(applied) != Measure::None
+    {
+        journal(subject, (reference, false, measure(applied)), work);
     }
-    for subject in tags_of([&known]) {
+    for subject in known.subjects().collect::<BTreeSet<_>>() {
         set_membership(subject, (reference, None), decisions, feeds, work)?;
     }
     Ok(true)
-}
-
-/// The distinct tags of these registrations, ascending.
-fn tags_of<'a>(rows: impl IntoIterator<Item = &'a CustomerRow>) -> Vec<SubjectTag> {
-    let mut tags: Vec<_> = rows.into_iter().flat_map(CustomerRow::subjects).collect();
-    tags.sort_unstable();
-    tags.dedup();
-    tags
 }
 
 /// Notes whether a subject is an identifier of a customer, and in which group the customer is.
@@ -373,7 +334,7 @@ fn set_membership(
 
     if !was
         && local.has_acts()
-        && let Some(customer) = work.draft.row::<CustomerRow>(&customer_key(reference))?
+        && let Some(customer) = work.customer(reference)?
     {
         // The identifier is shared from now on. Another person's action stays under that person's documents.
         for slot in [&mut local.exemption, &mut local.overriding] {
@@ -394,37 +355,25 @@ fn set_membership(
         return Ok(());
     }
 
-    if local == LocalRow::default() {
-        work.draft.remove(Column::Local, subject.0.to_vec());
-    } else {
-        work.draft.put(subject.0.to_vec(), &local);
-    }
+    work.store_local(subject, &local);
 
     let Some(old) = decided else { return Ok(()) };
     let applied = measure(old.applied);
-    // For a new customer, `journal` below reports the measure that this decision gives.
-    if member.is_some() {
-        decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;
-    }
-    if was != member.is_some() && applied != Measure::None {
-        journal(subject, (reference, member.is_some(), applied), work)?;
-    } else if was && member.is_none() && old.applied_since.is_some() {
-        // The entry that ended the measure names only the tag. A follower that has yet to read it
-        // would no longer find the customer there, and would keep the measure.
-        let reference = reference.to_owned();
-        let measure = Measure::None;
-        let event = LocalEvent::Customer {
-            subject,
-            reference,
-            measure,
-            is_added: false,
-            at: work.now,
-        };
-        work.events.push(JournalEvent::Local(event));
-        work.write_events();
-    }
     if member.is_none() {
-        decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;
+        // The entry that ended a measure names only the tag. A follower that has yet to read it
+        // would no longer find the customer there, and would keep the measure.
+        if was && (applied != Measure::None || old.applied_since.is_some()) {
+            journal(subject, (reference, false, applied), work);
+        }
+        return decisions.redecide(subject, &feeds.charters, &feeds.heads, work);
+    }
+
+    decisions.redecide(subject, &feeds.charters, &feeds.heads, work)?;
+    if !was && applied != Measure::None {
+        let gained = work.applied_to(subject)?;
+        if gained != Measure::None {
+            journal(subject, (reference, true, gained), work);
+        }
     }
     Ok(())
 }
@@ -432,26 +381,18 @@ fn set_membership(
 /// Journals that a customer has gained a measure by being added, or lost it by being removed.
 fn journal(
     subject: SubjectTag,
-    (reference, is_added, before): (&str, bool, Measure),
+    (reference, is_added, measure): (&str, bool, Measure),
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
-    let now = work.draft.row::<DecisionRow>(subject.as_bytes())?;
-    let now = now.map_or(Measure::None, |decided| measure(decided.applied));
-    let measure = if is_added { now } else { before };
-    if measure != Measure::None {
-        let at = work.now;
-        let reference = reference.to_owned();
-        let event = LocalEvent::Customer {
-            subject,
-            reference,
-            measure,
-            is_added,
-            at,
-        };
-        work.events.push(JournalEvent::Local(event));
-        work.write_events();
-    }
-    Ok(())
+) {
+    let event = LocalEvent::Customer {
+        subject,
+        reference: reference.to_owned(),
+        measure,
+        is_added,
+        at: work.now,
+    };
+    work.events.push(JournalEvent::Local(event));
+    work.write_events();
 }
 
 /// Notes that the platform has looked somebody up: a measure that waits for a person concerns it from now on.
@@ -461,13 +402,12 @@ pub(crate) fn note_lookup(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let key = subject.0.to_vec();
-    let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
+    let mut local = work.local(subject)?;
     local.stranger_waits = local.for_stranger() != local;
     if !(decisions.has_customers() || local.stranger_waits) || local.queued.is_some() {
         return Ok(());
     }
-    local.looked_up_at = Some(Time::micros(work.now));
-    work.draft.put(key, &local);
+    local.looked_up_at = Some(work.now.micros());
+    work.store_local(subject, &local);
     decisions.redecide(subject, &feeds.charters, &feeds.heads, work)
 }

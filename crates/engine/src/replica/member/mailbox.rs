@@ -8,7 +8,7 @@ use interlock_types::drafts::DraftOffer;
 
 use crate::ledger::rows::{CharterRow, MailboxRow, VoteRow};
 use crate::ledger::{Column, Ledger, LedgerError, row};
-use crate::local::{Actor, AuditEntry, append_audit};
+use crate::local::Actor;
 use crate::mailbox::{DraftAction, DraftResult, Mailbox, OwnDraft, Vote};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::Effect;
@@ -74,13 +74,7 @@ impl StoredMailbox {
         let result =
             Arc::make_mut(&mut self.0).perform(action, feeds.own, &feeds.charters, work.now);
         if matches!(result, Ok(true)) {
-            let entry = AuditEntry {
-                person,
-                act,
-                subject: None,
-                detail: detail.into(),
-            };
-            append_audit(&mut work.draft, work.now, entry)?;
+            work.append_audit(person, act, None, detail.into())?;
             self.save(work);
             self.announce(work);
         }

@@ -45,11 +45,7 @@ pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<
         && own.any(|it| feeds.heads.sequence(it) > 0)
         && Feature::Activities.is_used_by(&work.draft)?
     {
-        let outbox = OutboxRow {
-            awaits_move: true,
-            ..OutboxRow::read(&work.draft)?
-        };
-        work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+        update_outbox(work, |it| it.awaits_move = true)?;
     }
     work.draft.add_feature(Feature::Counter)
 }
@@ -71,11 +67,7 @@ impl Feeds {
             && !self.charters.is_trustee_feed(self.own)
             && statements.any(|it| matches!(it, Statement::Activity(_)))
         {
-            let outbox = OutboxRow {
-                awaits_move: true,
-                ..OutboxRow::read(&work.draft)?
-            };
-            work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+            update_outbox(work, |it| it.awaits_move = true)?;
         }
         Ok(())
     }
@@ -83,10 +75,15 @@ impl Feeds {
 
 /// Notes that the feeds' activity has been moved to the counter.
 pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let outbox = OutboxRow {
-        awaits_move: false,
-        ..OutboxRow::read(&work.draft)?
-    };
+    update_outbox(work, |it| it.awaits_move = false)
+}
+
+pub(super) fn update_outbox(
+    work: &mut Work<'_>,
+    change: impl FnOnce(&mut OutboxRow),
+) -> Result<(), LedgerError> {
+    let mut outbox = OutboxRow::read(&work.draft)?;
+    change(&mut outbox);
     work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
     Ok(())
 }

@@ -1,8 +1,7 @@
 //! Registers customers again without the identifiers that have been listed as placeholders since.
 //! Otherwise strangers who share one would share their manual actions, applications and loans.
 
-use crate::ledger::rows::CustomerRow;
-use crate::ledger::{LedgerError, customer_key};
+use crate::ledger::LedgerError;
 use crate::local::{Actor, RegistrationKind};
 use crate::replica::decide::Decisions;
 use crate::replica::member::customers::change_customers;
@@ -18,7 +17,7 @@ pub(super) fn remove_placeholders(
 ) -> Result<(), LedgerError> {
     let mut customers = Vec::new();
     for reference in decisions.placeholder_sweep.next(work)? {
-        let Some(row) = work.draft.row::<CustomerRow>(&customer_key(&reference))? else {
+        let Some(row) = work.customer(&reference)? else {
             continue;
         };
         let identifiers = row.real_identifiers(&decisions.settings);

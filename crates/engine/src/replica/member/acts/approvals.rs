@@ -6,15 +6,14 @@ use interlock_record::{SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
 
 use super::coverage::Coverage;
-use super::{Checked, Performed, applied_to, audit_after, authored, conflict, detail, read_audit};
+use super::{Checked, Performed, authored, conflict, detail};
 use crate::ledger::rows::{
-    ApprovalRow, CustomerRow, DecisionRow, LocalRow, PendingChangeRow, RequestRow, UnapprovedRow,
-    measure,
+    ApprovalRow, CustomerRow, DecisionRow, PendingChangeRow, RequestRow, UnapprovedRow, measure,
 };
-use crate::ledger::{Column, LedgerError, approval_key, customer_key};
+use crate::ledger::{Column, LedgerError, approval_key};
 use crate::local::{
-    APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditDetail, AuditEntry,
-    LEAST_GUARDED, MAX_PENDING_APPROVALS, ManualAction, Registration, append_audit,
+    APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditDetail, LEAST_GUARDED,
+    MAX_PENDING_APPROVALS, ManualAction, Registration, tag_bytes,
 };
 use crate::replica::decide::Decisions;
 use crate::replica::replication::accept::Feeds;
@@ -72,9 +71,7 @@ pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, Ledg
 fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
     let mut tags = checked.subjects();
     for member in checked.changes.values().flat_map(|local| &local.customers) {
-        let customer = work
-            .draft
-            .row::<CustomerRow>(&customer_key(&member.reference))?;
+        let customer = work.customer(&member.reference)?;
         tags.extend(customer.iter().flat_map(CustomerRow::subjects));
     }
     is_guarded(tags, work)
@@ -83,10 +80,7 @@ fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerEr
 /// Whether FREEZE or more is set by an override, in force, announced or scheduled on any of these tags.
 pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<bool, LedgerError> {
     for tag in tags {
-        let overriding = work
-            .draft
-            .row::<LocalRow>(&tag.0)?
-            .and_then(|local| local.overriding);
+        let overriding = work.local(tag)?.overriding;
         let decided = work.draft.row::<DecisionRow>(&tag.0)?.unwrap_or_default();
         let scope = decided.own.or(decided.consortium).unwrap_or_default();
         let later = scope
@@ -102,23 +96,6 @@ pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<
         }
     }
     Ok(false)
-}
-
-/// Performs an action that needs no approval. An exemption or override then gives way to a lock that
-/// arrives later, or one person could prevent it in advance.
-pub(super) fn perform_alone(
-    mut checked: Checked,
-    decisions: &mut Decisions,
-    feeds: &Feeds,
-    work: &mut Work<'_>,
-) -> Result<ActionOutcome, LedgerError> {
-    let audit = audit_after(&work.draft)?;
-    for local in checked.changes.values_mut() {
-        let acts = local.exemption.iter_mut().chain(&mut local.overriding);
-        acts.filter(|act| act.audit == audit)
-            .for_each(|act| act.yields = true);
-    }
-    checked.apply(decisions, feeds, work)
 }
 
 /// Stores a request for approval in place of performing the action.
@@ -153,11 +130,7 @@ pub(super) fn request(
         is_lift: matches!(act, ManualAction::Lift(_)),
         identifiers: target.identifiers.iter().map(Into::into).collect(),
         customer: target.customer.clone(),
-        tags: checked
-            .subjects()
-            .iter()
-            .map(|tag| tag.0.to_vec())
-            .collect(),
+        tags: tag_bytes(&checked.subjects()),
         token,
         uid: person.uid(),
         expires_at: end.micros(),
@@ -167,18 +140,16 @@ pub(super) fn request(
         superseded_by: None,
     };
 
-    let subject = Some(checked.subject());
     let mut detail = detail(act, *terms);
     detail.text = format!("{} {}", act.name(), detail.text);
     detail.facts.approval = Some(row.id());
     act.name().clone_into(&mut detail.facts.requested);
-    let entry = AuditEntry {
+    let id = work.append_audit(
         person,
-        act: "APPROVAL_REQUESTED",
-        subject,
+        "APPROVAL_REQUESTED",
+        Some(checked.subject()),
         detail,
-    };
-    let id = append_audit(&mut work.draft, work.now, entry)?;
+    )?;
 
     work.draft.put(approval_key(id), &row);
     if let Some(request) = request {
@@ -222,18 +193,6 @@ pub(crate) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError,
     })
 }
 
-/// Performs the action of a caller without a token, and audits the exception.
-pub(super) fn bypass(
-    checked: &Checked,
-    decisions: &mut Decisions,
-    feeds: &Feeds,
-    work: &mut Work<'_>,
-) -> Result<ActionOutcome, LedgerError> {
-    let done = checked.apply(decisions, feeds, work)?;
-    audit_bypass(&checked.person, Some(checked.subject()), done.audit, work)?;
-    Ok(done)
-}
-
 /// Performs a pending action in the requester's name, after checking it again.
 pub(super) fn approve(
     id: u64,
@@ -246,7 +205,7 @@ pub(super) fn approve(
         return Ok(Err(ActionError::NotPending(id)));
     };
 
-    let requester = Actor::of_entry(read_audit(&work.draft, id)?.unwrap_or_default());
+    let requester = work.author_of(id)?;
     // Tokens are compared by name, which survives re-creating the token.
     if token == Some(row.token.as_str()) {
         return Ok(Err(ActionError::OwnRequest(id)));
@@ -308,7 +267,7 @@ pub(super) fn reject(
         return Ok(Err(ActionError::NotPending(id)));
     };
     let audit = refuse(&row, "APPROVAL_REJECTED", person, work)?;
-    let applied = applied_to(&work.draft, row.target().identifiers[0].current)?;
+    let applied = work.applied_to(row.target().identifiers[0].current)?;
     Ok(Ok(ActionOutcome {
         audit,
         applied,
@@ -316,22 +275,16 @@ pub(super) fn reject(
     }))
 }
 
-/// Discards the requests in `pending` that a registration outdates, and returns their ids. The ledger
-/// must still have the earlier registration.
+/// Discards the requests in `pending` that a registration outdates, and returns their ids. `old` is the
+/// registration that it replaces, or an empty one.
 pub(crate) fn drop_outdated_requests(
     pending: &mut Vec<ApprovalRow>,
+    old: &CustomerRow,
     new: Registration<'_>,
     person: &Actor,
     work: &mut Work<'_>,
 ) -> Result<Vec<u64>, LedgerError> {
-    if pending.is_empty() {
-        return Ok(Vec::new());
-    }
-    let old = work
-        .draft
-        .row::<CustomerRow>(&customer_key(new.reference))?
-        .unwrap_or_default();
-    let outdated = pending.extract_if(.., |row| row.is_outdated_by(&old, new));
+    let outdated = pending.extract_if(.., |row| row.is_outdated_by(old, new));
     outdated
         .map(|row| refuse(&row, "APPROVAL_DROPPED", person, work).map(|_| row.id()))
         .collect()
@@ -392,7 +345,7 @@ pub(crate) fn audit_answer(
     person: &Actor,
     work: &mut Work<'_>,
 ) -> Result<u64, LedgerError> {
-    let requested = read_audit(&work.draft, id)?.unwrap_or_default();
+    let requested = work.read_audit(id)?.unwrap_or_default();
     let detail = AuditDetail {
         text: format!("request {id}, {}", requested.detail),
         facts: AuditFacts {
@@ -404,13 +357,7 @@ pub(crate) fn audit_answer(
             ..requested.facts()
         },
     };
-    let entry = AuditEntry {
-        person,
-        act,
-        subject: requested.subject(),
-        detail,
-    };
-    append_audit(&mut work.draft, work.now, entry)
+    work.append_audit(person, act, requested.subject(), detail)
 }
 
 pub(crate) fn audit_bypass(
@@ -420,13 +367,8 @@ pub(crate) fn audit_bypass(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     let detail = format!("entry {audit}, without a second token").into();
-    let entry = AuditEntry {
-        person,
-        act: "APPROVAL_BYPASSED",
-        subject,
-        detail,
-    };
-    append_audit(&mut work.draft, work.now, entry).map(drop)
+    work.append_audit(person, "APPROVAL_BYPASSED", subject, detail)
+        .map(drop)
 }
 
 /// Changes what a retry with the requester's idempotency key is told.

@@ -2,11 +2,11 @@
 
 use interlock_record::SubjectTag;
 
+use super::{remember_audited, state};
 use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
 use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey, end_of_prefix};
-use crate::local::{ActionError, Actor, AuditEntry, append_audit};
+use crate::local::{ActionError, Actor};
 use crate::replica::decide::Decisions;
-use crate::replica::member::acts::{audit_after, remember_audited, state};
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{BrakeAnswered, IdempotencyKey, Repeated};
 use crate::replica::step::work::Work;
@@ -27,11 +27,10 @@ pub(crate) fn answer_brake(
             return Ok(Err(state(&row, work)?));
         }
         PriorRequest::Done(done) => {
-            let repeated = Repeated::Yes;
             return Ok(Ok(BrakeAnswered {
                 audit: done.sequence,
                 subjects: 0,
-                repeated,
+                repeated: Repeated::Yes,
             }));
         }
         PriorRequest::KeyReused => return Ok(Err(ActionError::KeyReused)),
@@ -50,7 +49,7 @@ pub(crate) fn answer_brake(
         }
     }
 
-    let audit = audit_after(&work.draft)?;
+    let audit = work.next_audit()?;
     decisions.brake.row.answer = Some(BrakeAnswerRow {
         lets_through,
         at: work.now.micros(),
@@ -71,16 +70,7 @@ pub(crate) fn answer_brake(
     } else {
         format!("{subjects} subjects")
     };
-    append_audit(
-        &mut work.draft,
-        work.now,
-        AuditEntry {
-            person,
-            act,
-            subject: None,
-            detail: detail.into(),
-        },
-    )?;
+    work.append_audit(person, act, None, detail.into())?;
 
     remember_audited(request, audit, work);
     Ok(Ok(BrakeAnswered {

@@ -1,6 +1,5 @@
 //! Detects manual actions that were taken on a person after the caller last looked.
 
-use super::{audit_after, read_audit};
 use crate::ledger::LedgerError;
 use crate::local::{ActKind, ActionError, ManualAction, Profile};
 use crate::replica::step::work::Work;
@@ -14,7 +13,7 @@ pub(super) fn since(
     profile: &Profile,
     work: &Work<'_>,
 ) -> Result<Option<ActionError>, LedgerError> {
-    let next = audit_after(&work.draft)?;
+    let next = work.next_audit()?;
     let first = seen.saturating_add(1);
     if next.saturating_sub(first) > MAX_SEARCHED {
         return Ok(Some(ActionError::Outdated(seen)));
@@ -24,7 +23,7 @@ pub(super) fn since(
     tags.extend(profile.also_covered(ActKind::Exemption));
     // Lifting leaves no row, so only the audit log shows it.
     for number in (first..next).rev() {
-        if let Some(entry) = read_audit(&work.draft, number)?
+        if let Some(entry) = work.read_audit(number)?
             && ManualAction::NAMES.contains(&entry.act.as_str())
             && entry.subject().is_some_and(|tag| tags.contains(&tag))
         {
@@ -52,7 +51,7 @@ pub(super) fn latest_stored(profile: &Profile) -> Option<u64> {
 
 /// The conflict with the action that has this audit number.
 pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<ActionError, LedgerError> {
-    let entry = read_audit(&work.draft, audit)?.unwrap_or_default();
+    let entry = work.read_audit(audit)?.unwrap_or_default();
     Ok(ActionError::Conflict {
         audit,
         by: entry.by,

@@ -8,10 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 
-use crate::ledger::rows::{ActRow, CustomerRow, LocalRow, ScopeRow};
-use crate::ledger::{LedgerError, customer_key};
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{ActRow, LocalRow, ScopeRow};
 use crate::local::{
-    ActKind, ActTarget, ActionError, IdentifierTags, ManualAction, Profile, TagRows,
+    ActKind, ActTarget, ActionError, IdentifierTags, ManualAction, Profile, TagRows, read_tags,
+    tag_bytes,
 };
 use crate::replica::step::work::Work;
 
@@ -88,25 +89,25 @@ impl Coverage {
                 || self.profile.identifiers[source.identifier]
                     .id_type
                     .is_none();
-            if may_identify && tags(&earlier.holder).any(|tag| tag == source.tag) {
-                covers.extend(tags(&earlier.covers));
-                holder.extend(tags(&earlier.holder));
+            if may_identify && read_tags(&earlier.holder).contains(&source.tag) {
+                covers.extend(read_tags(&earlier.covers));
+                holder.extend(read_tags(&earlier.holder));
             }
         }
 
         if covers.len() > 1 {
-            act.covers = covers.iter().map(|tag| tag.0.to_vec()).collect();
+            act.covers = tag_bytes(&covers);
         }
-        act.holder = holder.iter().map(|tag| tag.0.to_vec()).collect();
+        act.holder = tag_bytes(&holder);
         if self.profile.documents().next().is_none() {
             act.customer = self.profile.customers.keys().next().cloned();
         }
 
         let mut changes = LocalUpdates::new();
         for tag in covers {
-            let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
+            let mut local = work.local(tag)?;
             let stored = local.slot(kind).0;
-            let is_own = stored.is_some_and(|it| tags(&it.holder).any(|tag| holder.contains(&tag)));
+            let is_own = stored.is_some_and(|it| !read_tags(&it.holder).is_disjoint(&holder));
             let is_shared = local
                 .customers
                 .iter()
@@ -133,7 +134,7 @@ impl Coverage {
         };
         let subjects = self.profile.subjects();
         let (own, foreign): (Vec<_>, Vec<_>) = self.live(kind, work.now).partition(|(_, act)| {
-            act.holder.is_empty() || tags(&act.holder).any(|tag| subjects.contains(&tag))
+            act.holder.is_empty() || !read_tags(&act.holder).is_disjoint(&subjects)
         });
         let (direct, others): (Vec<_>, Vec<_>) = own.into_iter().partition(is_direct);
         let lifted = if direct.is_empty() && self.bare_tag.is_none() {
@@ -151,10 +152,10 @@ impl Coverage {
 
         let copies = lifted
             .iter()
-            .flat_map(|(source, act)| tags(&act.covers).chain([source.tag]));
+            .flat_map(|(source, act)| read_tags(&act.covers).into_iter().chain([source.tag]));
         let mut changes = LocalUpdates::new();
         for tag in copies.collect::<BTreeSet<_>>() {
-            let mut local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
+            let mut local = work.local(tag)?;
             let is_lifted = |it: &ActRow| lifted.iter().any(|(_, act)| act.audit == it.audit);
             let was_displaced = local.displaced.extract_if(.., |it| is_lifted(it)).count() > 0;
             let was_applied = local.slot(kind).0.is_some_and(is_lifted);
@@ -235,15 +236,8 @@ fn registered(
     epoch: u32,
     work: &Work<'_>,
 ) -> Result<Option<IdentifierTags>, LedgerError> {
-    for member in work
-        .draft
-        .row::<LocalRow>(&tag.0)?
-        .unwrap_or_default()
-        .customers
-    {
-        let customer = work
-            .draft
-            .row::<CustomerRow>(&customer_key(&member.reference))?;
+    for member in work.local(tag)?.customers {
+        let customer = work.customer(&member.reference)?;
         let mut identifiers = customer
             .unwrap_or_default()
             .identifier_tags(epoch)
@@ -253,10 +247,4 @@ fn registered(
         }
     }
     Ok(None)
-}
-
-fn tags(stored: &[Vec<u8>]) -> impl Iterator<Item = SubjectTag> {
-    stored
-        .iter()
-        .filter_map(|bytes| SubjectTag::from_slice(bytes))
 }

@@ -17,15 +17,14 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::policy::Schedule;
-use interlock_types::audit::{AuditFacts, AuditRow};
-use prost::Message as _;
+use interlock_types::audit::AuditFacts;
 
 use self::coverage::{Coverage, LocalUpdates};
-use crate::ledger::rows::{ActRow, DecisionRow, LocalRow, RequestRow, ScopeRow, SealedRow};
-use crate::ledger::{Column, Draft, LedgerError, MetaKey, number_key};
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{ActRow, LocalRow, RequestRow, ScopeRow};
 use crate::local::{
-    ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditDetail, AuditEntry,
-    MAX_OVERRIDE, ManualAction, append_audit,
+    ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditDetail, MAX_OVERRIDE,
+    ManualAction,
 };
 use crate::replica::decide::Decisions;
 use crate::replica::replication::accept::Feeds;
@@ -60,8 +59,8 @@ pub(crate) fn perform(
         PriorRequest::Done(RequestRow {
             sequence: audit, ..
         }) => {
-            let subject = read_audit(&work.draft, audit)?.and_then(|entry| entry.subject());
-            let applied = subject.map_or(Ok(Measure::None), |it| applied_to(&work.draft, it))?;
+            let subject = work.read_audit(audit)?.and_then(|entry| entry.subject());
+            let applied = subject.map_or(Ok(Measure::None), |it| work.applied_to(it))?;
             return Ok(Ok(ActionOutcome {
                 audit,
                 applied,
@@ -83,23 +82,27 @@ pub(crate) fn perform(
             {
                 return Ok(Err(refused));
             }
-            let checked =
+            let mut checked =
                 match Checked::of((target, act, person), coverage, decisions, feeds, work)? {
                     Ok(checked) => checked,
                     Err(refused) => return Ok(Err(refused)),
                 };
 
             let four_eyes = decisions.settings.four_eyes;
-            match (four_eyes && approvals::is_needed(&checked, work)?, token) {
-                (false, _) if four_eyes => {
-                    Ok(approvals::perform_alone(checked, decisions, feeds, work)?)
-                }
-                (false, _) => Ok(checked.apply(decisions, feeds, work)?),
-                (true, None) => Ok(approvals::bypass(&checked, decisions, feeds, work)?),
-                (true, Some(token)) => {
-                    return Ok(Err(approvals::request(&checked, token, request, work)?));
-                }
+            let needs_approval = four_eyes && approvals::is_needed(&checked, work)?;
+            if needs_approval && let Some(token) = token {
+                return Ok(Err(approvals::request(&checked, token, request, work)?));
             }
+            if four_eyes && !needs_approval {
+                checked.yield_to_locks(work.next_audit()?);
+            }
+
+            let done = checked.apply(decisions, feeds, work)?;
+            // A caller without a token is an exception, which is audited.
+            if needs_approval {
+                audit_bypass(&checked.person, Some(checked.subject()), done.audit, work)?;
+            }
+            Ok(done)
         }
         Action::Approve(id) => {
             approvals::approve(id, (&person, token.as_deref()), decisions, feeds, work)?
@@ -187,6 +190,16 @@ impl Checked {
             .collect()
     }
 
+    /// Makes the exemption or override with this audit number give way to a lock that arrives later. Otherwise
+    /// one person could prevent the lock in advance.
+    fn yield_to_locks(&mut self, audit: u64) {
+        for local in self.changes.values_mut() {
+            let acts = local.exemption.iter_mut().chain(&mut local.overriding);
+            acts.filter(|act| act.audit == audit)
+                .for_each(|act| act.yields = true);
+        }
+    }
+
     fn apply(
         &self,
         decisions: &mut Decisions,
@@ -196,20 +209,10 @@ impl Checked {
         let act = self.act.name();
         let subject = self.subject();
         let detail = detail(&self.act, self.terms);
-        let entry = AuditEntry {
-            person: &self.person,
-            act,
-            subject: Some(subject),
-            detail,
-        };
-        let audit = append_audit(&mut work.draft, work.now, entry)?;
+        let audit = work.append_audit(&self.person, act, Some(subject), detail)?;
 
         for (tag, local) in &self.changes {
-            if *local == LocalRow::default() {
-                work.draft.remove(Column::Local, tag.0.to_vec());
-            } else {
-                work.draft.put(tag.0.to_vec(), local);
-            }
+            work.store_local(*tag, local);
         }
         approvals::supersede(&self.subjects(), audit, work)?;
 
@@ -228,7 +231,7 @@ impl Checked {
         }
         Ok(ActionOutcome {
             audit,
-            applied: applied_to(&work.draft, subject)?,
+            applied: work.applied_to(subject)?,
             repeated: Repeated::No,
         })
     }
@@ -240,7 +243,7 @@ fn authored(person: &Actor, work: &Work<'_>) -> Result<ActRow, LedgerError> {
         at: work.now.micros(),
         by: person.by().to_owned(),
         why: person.why().to_owned(),
-        audit: audit_after(&work.draft)?,
+        audit: work.next_audit()?,
         ..ActRow::default()
     })
 }
@@ -442,22 +445,4 @@ fn detail(act: &ManualAction, terms: ActTerms) -> AuditDetail {
         ManualAction::Lift(kind) => format!("{} of {measure}", kind.name()),
     };
     AuditDetail { text, facts }
-}
-
-/// The number that the next entry of the audit log gets.
-pub(crate) fn audit_after(draft: &Draft<'_>) -> Result<u64, LedgerError> {
-    let head = draft.row(MetaKey::AuditHead.bytes())?;
-    Ok(interlock_types::audit::AuditHead::of_row(head.as_ref()).number + 1)
-}
-
-pub(crate) fn read_audit(draft: &Draft<'_>, number: u64) -> Result<Option<AuditRow>, LedgerError> {
-    let sealed = draft.row::<SealedRow>(&number_key(number))?;
-    Ok(sealed.and_then(|sealed| AuditRow::decode(sealed.entry.as_slice()).ok()))
-}
-
-fn applied_to(draft: &Draft<'_>, subject: SubjectTag) -> Result<Measure, LedgerError> {
-    let row = draft.row::<DecisionRow>(subject.as_bytes())?;
-    Ok(row.map_or(Measure::None, |row| {
-        crate::ledger::rows::measure(row.applied)
-    }))
 }

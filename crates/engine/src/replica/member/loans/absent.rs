@@ -6,11 +6,11 @@
 
 use interlock_record::{Flag, Measure, Severity, Statement, WithdrawCause};
 
+use super::derive::{CurrentState, Derivation};
+use super::easing::FlagTrend;
+use super::merge::time;
 use crate::ledger::rows::Absence;
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::{CurrentState, Derivation};
-use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::merge::time;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 

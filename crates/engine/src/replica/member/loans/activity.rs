@@ -6,50 +6,62 @@ use interlock_rules::limits::activity_kept;
 use interlock_rules::{evidence, timeline};
 use interlock_types::loans::LoanStatus;
 
+use super::derive::Derivation;
+use super::merge::time;
 use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
-use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::merge::time;
 use crate::replica::publish::{activities_of_case, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
 
-/// This member's GRANTED activities with a loan number on one tag.
-pub(super) fn grants<'a>(
-    history: &History<'_>,
-    on: &'a TagHistory<'_>,
-    number: &str,
-) -> Vec<(StatementId, &'a evidence::Activity)> {
-    own_activities(history, on, ActivityKind::Granted, number)
-}
+impl History<'_> {
+    /// This member's GRANTED activities with a loan number, on all tags.
+    pub(super) fn grants(
+        &self,
+        number: &str,
+    ) -> impl Iterator<Item = (StatementId, &evidence::Activity)> {
+        self.tags
+            .iter()
+            .flat_map(move |on| self.grants_on(on, number))
+    }
 
-/// This member's activities of one kind with a case number on one tag.
-pub(super) fn own_activities<'a>(
-    history: &History<'_>,
-    on: &'a TagHistory<'_>,
-    kind: ActivityKind,
-    number: &str,
-) -> Vec<(StatementId, &'a evidence::Activity)> {
-    let own = activities_of_case(&on.known, history.reader.member, (on.tag, number));
-    let all = on
-        .known
-        .ids
-        .activities
-        .iter()
-        .copied()
-        .zip(&on.known.evidence.activities);
-    all.filter(|(id, it)| it.kind == kind && own.iter().any(|own| own.id == *id))
-        .collect()
-}
+    /// The same on one tag.
+    pub(super) fn grants_on<'a>(
+        &self,
+        on: &'a TagHistory<'_>,
+        number: &str,
+    ) -> Vec<(StatementId, &'a evidence::Activity)> {
+        self.own_activities(on, ActivityKind::Granted, number)
+    }
 
-/// When a dispute has ended an activity, if one has.
-pub(super) fn disproved_at(history: &History<'_>, activity: &evidence::Activity) -> Option<Time> {
-    let reader = history.reader;
-    timeline::disproved_at(reader.charters.policies(), activity).filter(|at| *at <= reader.now)
-}
+    /// This member's activities of one kind with a case number on one tag.
+    pub(super) fn own_activities<'a>(
+        &self,
+        on: &'a TagHistory<'_>,
+        kind: ActivityKind,
+        number: &str,
+    ) -> Vec<(StatementId, &'a evidence::Activity)> {
+        let own = activities_of_case(&on.known, self.reader.member, (on.tag, number));
+        let all = on
+            .known
+            .ids
+            .activities
+            .iter()
+            .copied()
+            .zip(&on.known.evidence.activities);
+        all.filter(|(id, it)| it.kind == kind && own.iter().any(|own| own.id == *id))
+            .collect()
+    }
 
-/// Whether a dispute has ended an activity.
-pub(super) fn is_disproved(history: &History<'_>, activity: &evidence::Activity) -> bool {
-    disproved_at(history, activity).is_some()
+    /// When a dispute has ended an activity, if one has.
+    pub(super) fn disproved_at(&self, activity: &evidence::Activity) -> Option<Time> {
+        timeline::disproved_at(self.reader.charters.policies(), activity)
+            .filter(|at| *at <= self.reader.now)
+    }
+
+    /// Whether a dispute has ended an activity.
+    pub(super) fn is_disproved(&self, activity: &evidence::Activity) -> bool {
+        self.disproved_at(activity).is_some()
+    }
 }
 
 /// Whether the previous report got the warning that the loan was granted too long ago to count.
@@ -72,8 +84,9 @@ fn requested_grant(row: &LoanRow) -> Option<Time> {
 
 /// Whether the loan was running in any state since a report first asked to share it.
 fn has_run(row: &LoanRow) -> bool {
-    let states = row.history.iter().map(|it| &it.state);
-    let valid = states.filter(|it| it.status() != LoanStatus::ReportedInError);
+    let valid = row
+        .states()
+        .filter(|it| it.status() != LoanStatus::ReportedInError);
     let mut shared = valid.skip_while(|it| it.granted_at.is_none());
     shared.any(|it| !it.status().has_ended())
 }
@@ -118,7 +131,7 @@ impl<'a> Derivation<'a> {
 
         // An activity that a dispute has ended no longer stands for a loan that counts again.
         if self.standing.uncounted.is_none() {
-            known.retain(|(_, it)| !is_disproved(self.history, it));
+            known.retain(|(_, it)| !self.history.is_disproved(it));
         }
         known
     }
@@ -167,7 +180,7 @@ impl<'a> Derivation<'a> {
 
     fn grants(&self) -> Vec<(StatementId, &'a evidence::Activity)> {
         self.borrower_tags()
-            .flat_map(|on| grants(self.history, on, self.number))
+            .flat_map(|on| self.history.grants_on(on, self.number))
             .collect()
     }
 }

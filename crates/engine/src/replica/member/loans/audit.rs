@@ -1,13 +1,12 @@
 //! Audits corrections and reinstatements of loans by anyone, all reports by people, and the end of an absent
 //! loan's flags.
 
-use interlock_types::audit::AuditFacts;
 use interlock_types::loans::LoanStatus;
 
+use super::merge::time;
+use super::plan::PlannedLoan;
 use crate::ledger::LedgerError;
-use crate::local::{AuditDetail, AuditEntry, append_audit};
-use crate::replica::member::loans::merge::time;
-use crate::replica::member::loans::plan::LoanWrite;
+use crate::local::AuditDetail;
 use crate::replica::step::interface::{LoanBatch, LoanOutcome};
 use crate::replica::step::work::Work;
 
@@ -15,7 +14,7 @@ use crate::replica::step::work::Work;
 /// the audit log outlives their erasure.
 pub(super) fn audit(
     batch: &LoanBatch,
-    write: &LoanWrite,
+    write: &PlannedLoan,
     outcomes: &[LoanOutcome],
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
@@ -25,7 +24,12 @@ pub(super) fn audit(
 
     let person = &batch.author;
     let loan = &write.loan;
-    for index in write.reports.iter().filter(|it| outcomes[**it].is_change) {
+    for index in write
+        .reports
+        .indexes
+        .iter()
+        .filter(|it| outcomes[**it].is_change)
+    {
         let report = &batch.reports[*index];
         let outcome = &outcomes[*index];
         let act = match report.state.status() {
@@ -42,14 +46,8 @@ pub(super) fn audit(
             _ => continue,
         };
 
-        let statement = outcome.ids.first().map_or_default(|id| id.0.to_vec());
-        let detail = AuditDetail {
-            text: format!("as of {}", time(report.state.as_of)),
-            facts: AuditFacts {
-                statement,
-                ..AuditFacts::default()
-            },
-        };
+        let mut detail = AuditDetail::from(format!("as of {}", time(report.state.as_of)));
+        detail.facts.statement = outcome.ids.first().map_or_default(|id| id.0.to_vec());
 
         // A loan that changes its borrower appears in the history of both.
         let borrowers = loan
@@ -61,13 +59,7 @@ pub(super) fn audit(
         let mut subjects: Vec<_> = borrowers.map(|it| Some(it.current)).collect();
         subjects.resize(subjects.len().max(1), None);
         for subject in subjects {
-            let entry = AuditEntry {
-                person,
-                act,
-                subject,
-                detail: detail.clone(),
-            };
-            append_audit(&mut work.draft, work.now, entry)?;
+            work.append_audit(person, act, subject, detail.clone())?;
         }
     }
     Ok(())

@@ -3,10 +3,10 @@
 
 use interlock_record::{EraseGround, SubjectTag};
 
+use super::counter::{keep_marker, latest_marker};
 use crate::ledger::rows::ErasedLoan;
 use crate::ledger::{Column, LedgerError, marker_key};
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::member::loans::counter::{keep_marker, latest_marker};
 use crate::replica::replication::erasure::WithdrawnConsent;
 use crate::replica::step::work::Work;
 

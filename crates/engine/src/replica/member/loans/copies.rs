@@ -1,10 +1,10 @@
 //! Stores the copies of this member's entries at the counter, and what they show about its loans.
 
+use super::erased::bar_loan;
+use super::repeats::forget_sent;
 use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, QueuedWrite};
 use crate::ledger::{Column, LedgerError};
-use crate::replica::member::loans::erased::bar_loan;
-use crate::replica::member::loans::repeats::{doubt_all_sent, forget_sent};
-use crate::replica::member::outbox::{enqueue, unreadable};
+use crate::replica::member::outbox::{enqueue, unreadable, update_outbox};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
@@ -41,7 +41,8 @@ pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<
         forget_sent(key, work)?;
     }
     if changes.doubts_all_loans || !changes.unreadable.is_empty() {
-        doubt_all_sent(work)?;
+        // Every loan's next report must be sent.
+        update_outbox(work, |it| it.doubted_until = it.last)?;
     }
     for number in changes.unreadable {
         unreadable::set_aside(&OutboxItem::key(number), work)?;

@@ -10,17 +10,18 @@ use interlock_record::{
 use interlock_rules::limits::activity_kept;
 use interlock_types::loans::LoanStatus;
 
+use super::merge::{MergedLoan, time};
+use super::recheck::DefaultPass;
+use super::repeats::RepeatFilter;
+use super::switch::follow_activity;
 use crate::ledger::rows::{
     CountedLoanRow, LoanRow, LostDispute, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
     SentReportRow,
 };
 use crate::ledger::{Feature, Ledger, LedgerError, loan_key, marker_key, row};
+use crate::local::tag_bytes;
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History, KnownFlag};
-use crate::replica::member::loans::merge::{MergedLoan, time};
-use crate::replica::member::loans::recheck::DefaultPass;
-use crate::replica::member::loans::repeats::RepeatFilter;
-use crate::replica::member::loans::switch::follow_activity;
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::member::outbox::{enqueue, unreadable};
 use crate::replica::publish::{denies_loan, own_case_number, reader, withdrawal};
@@ -61,11 +62,7 @@ impl LoanRow {
             ..
         } = counted;
 
-        let states = self
-            .history
-            .iter()
-            .map(|it| &it.state)
-            .skip_while(|it| it.granted_at.is_none());
+        let states = self.states().skip_while(|it| it.granted_at.is_none());
         let running = states
             .chain([&self.latest])
             .filter(|it| self.has_latest() && !it.status().has_ended());
@@ -205,21 +202,21 @@ impl MergedLoan {
     }
 
     /// The outbox's item for this loan. It has only what the node cannot read from `row` later.
-    fn outbox_item(&self, number: &str, row: &LoanRow) -> QueuedLoan {
+    fn outbox_item(&self, row: &LoanRow) -> QueuedLoan {
         let lost = if row.identifiers.is_empty() {
             &self.stored.identifiers[..]
         } else {
             &[]
         };
         QueuedLoan {
-            key: loan_key(number),
+            key: loan_key(&self.number),
             tags: lost.iter().flat_map(|it| it.tags.clone()).collect(),
             undone: if self.undone.states.is_empty() {
                 Vec::new()
             } else {
                 lost.to_vec()
             },
-            former: bytes(self.findings.retracted.iter().copied()),
+            former: tag_bytes(&self.findings.retracted),
             overrules: self.overrules_states(row),
             is_correction: self.changes.is_correction,
             loss: None,
@@ -233,7 +230,6 @@ impl MergedLoan {
 /// The end or the reinstatement of a loan that no report has asked to share is sent too, without its
 /// borrower, because another call may have recorded it.
 pub(super) fn queue(
-    number: &str,
     loan: &MergedLoan,
     row: &mut LoanRow,
     repeat_filter: Option<&RepeatFilter>,
@@ -241,7 +237,7 @@ pub(super) fn queue(
     feeds: &Feeds,
     work: &mut Work<'_>,
 ) -> Result<bool, LedgerError> {
-    let stored = &loan.stored;
+    let MergedLoan { number, stored, .. } = loan;
     let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.has_ended();
     let is_reinstated = row.reinstated_at > stored.reinstated_at;
     if loan.findings.retracted.is_empty()
@@ -252,14 +248,14 @@ pub(super) fn queue(
         return Ok(false);
     }
 
-    loan.lift_bar((feeds.own.member, number), row, work)?;
-    let tags = row.borrower().into_iter().flat_map(|it| it.all);
+    loan.lift_bar(feeds.own.member, row, work)?;
+
     let assessed = evidence
-        .history(reader(feeds, work), tags)?
+        .history(reader(feeds, work), row.all_tags())?
         .assess_default(number, row);
     let counted = loan.note_closes(row, assessed);
     row.counted = Some(counted);
-    row.number = Some(number.to_owned());
+    row.number = Some(number.clone());
 
     let may_skip = !loan.overrules_states(row) && loan.findings.retracted.is_empty();
     if may_skip && repeat_filter.is_some_and(|filter| filter.is_repeat(stored, row)) {
@@ -267,7 +263,7 @@ pub(super) fn queue(
     }
 
     row.counted = Some(note_queued(counted, stored, row, repeat_filter, work)?);
-    enqueue(QueuedWrite::Loan(loan.outbox_item(number, row)), work)?;
+    enqueue(QueuedWrite::Loan(loan.outbox_item(row)), work)?;
     Ok(true)
 }
 
@@ -333,22 +329,21 @@ impl History<'_> {
 
     /// The last upheld dispute of a loan's entry.
     pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<LostDispute>, LedgerError> {
-        let Some(at) = self.latest_marker(UPHELD, number)? else {
-            return Ok(None);
-        };
-        Ok(Some(LostDispute {
-            closed_at: at.micros(),
-            is_denial: self.latest_marker(NOT_DENIED, number)? != Some(at),
-            ..LostDispute::default()
-        }))
-    }
-
-    fn latest_marker(&self, domain: &str, number: &str) -> Result<Option<Time>, LedgerError> {
         let ledger = self.reader.ledger;
         if !Feature::Counter.is_used_by(ledger)? {
             return Ok(None);
         }
-        latest_marker(ledger, domain, number, self.tags.iter().map(|on| on.tag))
+
+        let latest =
+            |domain| latest_marker(ledger, domain, number, self.tags.iter().map(|on| on.tag));
+        let Some(at) = latest(UPHELD)? else {
+            return Ok(None);
+        };
+        Ok(Some(LostDispute {
+            closed_at: at.micros(),
+            is_denial: latest(NOT_DENIED)? != Some(at),
+            ..LostDispute::default()
+        }))
     }
 }
 
@@ -432,9 +427,7 @@ fn follow_flag(
         .any(|it| it.placed.id == flag && it.is_disowned());
     if is_disowned {
         // A stranger's document that a correction has removed says nothing about the real borrower.
-        let is_stranger = row
-            .as_ref()
-            .is_some_and(|it| it.borrower().iter().all(|it| !it.all.contains(&tag)));
+        let is_stranger = row.as_ref().is_some_and(|it| !it.has_tag(&tag.0));
         let tags = if is_stranger {
             vec![tag]
         } else {
@@ -443,7 +436,7 @@ fn follow_flag(
         enqueue(
             QueuedWrite::Disown {
                 number,
-                tags: bytes(tags),
+                tags: tag_bytes(&tags),
             },
             work,
         )?;
@@ -500,7 +493,8 @@ impl History<'_> {
     /// Finds from a loan's flags whether it has a default that counts, and whether this member has
     /// agreed that it is not the borrower's.
     fn assess_default(&self, number: &str, row: &LoanRow) -> CountedLoanRow {
-        let flags = self.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
+        let mut flags =
+            self.own_flags(|it| it.flag.reason == Reason::Overdue && it.is_of_loan(number));
 
         let defaults: Vec<_> = row.defaults(self.reader.now).collect();
         let scored_default = |it: &KnownFlag<'_>| {
@@ -509,9 +503,8 @@ impl History<'_> {
                 .rfind(|dated| dated.is_flagged_by(it.flag.observed_at))?;
             it.is_scored().then_some(dated.state.as_of)
         };
-        let mut newest_first: Vec<_> = flags.iter().collect();
-        newest_first.sort_by_key(|it| std::cmp::Reverse(it.flag.observed_at));
-        let latest = newest_first.into_iter().find_map(scored_default);
+        flags.sort_by_key(|it| std::cmp::Reverse(it.flag.observed_at));
+        let latest = flags.iter().find_map(scored_default);
 
         CountedLoanRow {
             has_defaulted: latest.is_some(),
@@ -523,8 +516,4 @@ impl History<'_> {
             ..row.counted.unwrap_or_default()
         }
     }
-}
-
-fn bytes(tags: impl IntoIterator<Item = SubjectTag>) -> Vec<Vec<u8>> {
-    tags.into_iter().map(|it| it.0.to_vec()).collect()
 }

@@ -16,14 +16,14 @@ use interlock_record::{
 use interlock_rules::timeline::FlagStatus;
 use interlock_types::loans::{LoanState, LoanStatus};
 
+use super::easing::FlagTrend;
+use super::history::PastStates;
+use super::limits::is_flag;
+use super::merge::{MergedLoan, time};
+use super::standing::LoanStanding;
 use crate::ledger::rows::{DatedState, measure};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag, is_signed_case};
-use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::history::PastStates;
-use crate::replica::member::loans::merge::{MergedLoan, time};
-use crate::replica::member::loans::standing::LoanStanding;
 use crate::replica::publish::{FanOut, withdrawal};
 use crate::replica::step::interface::LoanCaveat;
 
@@ -37,7 +37,10 @@ pub(super) struct Derived {
     pub statements: Vec<Statement>,
     /// The links between tags that the statements need, and the dispute that must cover them.
     pub links: FanOut,
-    pub mistakes: Mistakes,
+    /// Whether fraud flags outlast the retraction of the loan's other statements.
+    pub keeps_fraud_flags: bool,
+    /// The additions to `LoanRow::undone`.
+    pub undone: Vec<u64>,
     /// What disputes have done to the loan.
     pub standing: LoanStanding,
     pub current: CurrentState,
@@ -47,15 +50,6 @@ pub(super) struct Derived {
     pub advice: Option<LoanCaveat>,
     /// Set by the planner if the report asks to share a loan that was erased.
     pub erased: Option<LoanCaveat>,
-}
-
-/// The result of withdrawing the loan's mistaken statements.
-#[derive(Default)]
-pub(super) struct Mistakes {
-    /// Whether fraud flags outlast the retraction of the loan's other statements.
-    pub keeps_fraud_flags: bool,
-    /// The additions to `LoanRow::undone`.
-    pub undone: Vec<u64>,
 }
 
 /// The result of following the deciding state.
@@ -88,8 +82,8 @@ pub(super) struct FlagSummary {
 
 /// Derives what is missing from the evidence. `history` must cover the borrower's tags and the
 /// retracted ones.
-pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> Derived {
-    let mut this = Derivation::new(number, loan, history);
+pub(super) fn derive(loan: &MergedLoan, history: &History<'_>) -> Derived {
+    let mut this = Derivation::new(loan, history);
 
     // The flags are the former member's, so a trustee's mistaken report says nothing against them.
     let keeps_fraud_flags = !history.reader.is_trustee() && this.retract();
@@ -109,10 +103,8 @@ pub(super) fn derive(number: &str, loan: &MergedLoan, history: &History<'_>) -> 
     Derived {
         statements: this.statements,
         links: this.links,
-        mistakes: Mistakes {
-            keeps_fraud_flags,
-            undone: this.undone,
-        },
+        keeps_fraud_flags,
+        undone: this.undone,
         standing: this.standing,
         current,
         past,
@@ -176,7 +168,7 @@ impl<'a> Derivation<'a> {
             for it in wrong {
                 self.withdraw_as_error(it.placed.id);
             }
-            for (id, _) in grants(history, on, self.number) {
+            for (id, _) in history.grants_on(on, self.number) {
                 self.withdraw_as_error(id);
             }
         }
@@ -291,21 +283,17 @@ impl<'a> Derivation<'a> {
             Statement::Cure(cure) => cure.subject == it.on.tag,
             other => other.target() == Some(it.placed.id),
         };
-        statements.iter().any(|it| matches!(it, Statement::Flag(_)))
+        statements.iter().any(is_flag)
             || self
-                .flags()
+                .open_flags()
                 .iter()
-                .any(|it| self.is_open(it) && !statements.iter().any(|end| ends(it, end)))
+                .any(|it| !statements.iter().any(|end| ends(it, end)))
     }
 
     /// Cures the loan's open flags as repaid, unless another call has flagged it since this state.
     fn cure(&mut self, state: &LoanState) -> Result<(), LoanCaveat> {
         self.withdraw_corrected();
-        let open: Vec<_> = self
-            .flags()
-            .into_iter()
-            .filter(|it| self.is_open(it))
-            .collect();
+        let open = self.open_flags();
 
         let as_of = time(state.as_of);
         // A flag that was raised without `observed_at` shows when it was sent, not when the loan
@@ -520,17 +508,12 @@ impl<'a> Derivation<'a> {
             it.flag.id_type == flag.id_type || !self.loan.row.has_derived(it.placed.id)
         });
 
-        let Self {
-            statements,
-            links,
-            history,
-            ..
-        } = self;
         let moved = others.iter().filter(|it| it.is_live());
-        statements.extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
-        if let Some(on) = history.tag(flag.subject) {
-            links.replace(flag, on, &kept);
-            statements.append(&mut links.statements);
+        self.statements
+            .extend(moved.map(|it| withdrawal(it.placed.id, WithdrawCause::ExpiredEarly)));
+        if let Some(on) = self.history.tag(flag.subject) {
+            self.links.replace(flag, on, &kept);
+            self.statements.append(&mut self.links.statements);
         }
     }
 

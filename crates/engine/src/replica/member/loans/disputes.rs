@@ -3,11 +3,11 @@
 use interlock_record::{Flag, Outcome, WithdrawCause};
 use interlock_rules::timeline::DisputeState;
 
+use super::derive::Derivation;
+use super::standing::{LoanStanding, standing};
 use crate::ledger::rows::LoanRow;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::standing::{LoanStanding, standing};
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 

@@ -7,10 +7,10 @@ use interlock_record::{Flag, Statement, SubjectTag};
 use interlock_rules::timeline::DisputeState;
 use interlock_types::loans::LoanState;
 
+use super::derive::Derivation;
+use super::merge::is_listed;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::merge::is_listed;
 
 impl<'a> Derivation<'a> {
     /// The documents to flag beside `preferred`, except where that would escape a dispute.

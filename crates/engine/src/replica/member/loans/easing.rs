@@ -4,8 +4,8 @@
 use interlock_record::{Flag, StatementId};
 use interlock_rules::timeline::FlagStatus;
 
+use super::derive::Derivation;
 use crate::local::IdentifierTags;
-use crate::replica::member::loans::derive::Derivation;
 
 /// How a flag relates to the loan's previous one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,8 +80,7 @@ impl Derivation<'_> {
     pub(super) fn outdated_flags(&self) -> Vec<StatementId> {
         let loan = self.loan;
         let paid_at = self.caught_up_at();
-        let mut flags = self.flags();
-        flags.retain(|it| self.is_open(it));
+        let mut flags = self.open_flags();
         if flags.is_empty() {
             return Vec::new();
         }
@@ -104,10 +103,9 @@ impl Derivation<'_> {
     fn caught_up_at(&self) -> Option<i64> {
         self.loan
             .row
-            .history
-            .iter()
-            .rfind(|it| it.state.is_caught_up())
-            .map(|it| it.state.as_of)
+            .states()
+            .rfind(|it| it.is_caught_up())
+            .map(|it| it.as_of)
     }
 }
 

@@ -3,11 +3,11 @@
 
 use interlock_record::{MemberId, SubjectTag, Time};
 
+use super::consent::forget_ground;
+use super::counter::{keep_marker, latest_marker};
+use super::merge::MergedLoan;
 use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
 use crate::ledger::{Column, Ledger, LedgerError, loan_key, marker_key, row};
-use crate::replica::member::loans::consent::forget_ground;
-use crate::replica::member::loans::counter::{keep_marker, latest_marker};
-use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::replication::erasure::WithdrawnConsent;
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
@@ -56,7 +56,7 @@ pub(crate) fn bar_loan(
     }
     let key = loan_key(number);
     if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
-        && row.borrower().iter().any(|it| it.all.contains(&tag))
+        && row.has_tag(&tag.0)
         && let Some(counted) = &mut row.counted
     {
         counted.is_unshared = true;
@@ -70,7 +70,6 @@ impl MergedLoan {
     /// Notes in the row whether the loan is barred. Returns a caveat if the report asks to share it regardless.
     pub(super) fn follow_erasure(
         &mut self,
-        number: &str,
         ledger: &dyn Ledger,
     ) -> Result<Option<LoanCaveat>, LedgerError> {
         // An erasure under one of the stored tags would have cleared `sent`.
@@ -81,7 +80,7 @@ impl MergedLoan {
         }
 
         let is_unshared = (self.row.grant.is_some() || self.row.counted.is_some())
-            && ErasedLoan::barred_since(ledger, number, self.tags())?
+            && ErasedLoan::barred_since(ledger, &self.number, self.tags())?
                 .is_some_and(|at| !self.shares_again(&self.row, at));
         if is_unshared || self.row.counted.is_some() {
             self.row.counted.get_or_insert_default().is_unshared = is_unshared;
@@ -92,7 +91,7 @@ impl MergedLoan {
     /// Removes the bar and a withdrawal of consent, if the latest report in `row` shares the loan again.
     pub(super) fn lift_bar(
         &self,
-        (member, number): (MemberId, &str),
+        member: MemberId,
         row: &LoanRow,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
@@ -100,6 +99,7 @@ impl MergedLoan {
             return Ok(());
         }
 
+        let number = &self.number;
         let erased_at = ErasedLoan::barred_since(&work.draft, number, self.tags())?;
         let consent = WithdrawnConsent::of(member, number, self.tags());
         let latest = erased_at.max(consent.latest(&work.draft)?);

@@ -1,23 +1,22 @@
 //! Finds a loan's signed flags, and tells how they relate to its states.
 
-use interlock_record::{CureKind, Reason, StatementId, Time, WithdrawCause};
+use interlock_record::{CureKind, StatementId, Time, WithdrawCause};
 use interlock_rules::evidence;
 use interlock_types::loans::LoanState;
 
+use super::derive::Derivation;
+use super::lost::is_arrears;
+use super::merge::MergedLoan;
+use super::standing::LoanStanding;
 use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::{History, KnownFlag, TagHistory};
-use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::merge::MergedLoan;
-use crate::replica::member::loans::standing::LoanStanding;
 use crate::replica::publish::{FanOut, withdrawal};
 
 impl<'a> Derivation<'a> {
-    pub(super) fn new(number: &'a str, loan: &'a MergedLoan, history: &'a History<'a>) -> Self {
+    pub(super) fn new(loan: &'a MergedLoan, history: &'a History<'a>) -> Self {
+        let number = &loan.number;
         let signed = history.own_flags(|it| {
-            it.flag.reason == Reason::Overdue
-                && it.flag.derived_from.is_empty()
-                && loan.tags().any(|tag| tag == it.on.tag)
-                && it.is_of_loan(number)
+            is_arrears(it) && loan.tags().any(|tag| tag == it.on.tag) && it.is_of_loan(number)
         });
         Self {
             number,
@@ -42,6 +41,13 @@ impl<'a> Derivation<'a> {
         let mut flags = self.all_flags();
         flags.retain(|it| it.flag.expires_at.is_none() || it.has_case(Some(self.number)));
         flags.retain(|it| !self.is_retracted(it.placed.id));
+        flags
+    }
+
+    /// Those of [`Self::flags`] that are open.
+    pub(super) fn open_flags(&self) -> Vec<KnownFlag<'a>> {
+        let mut flags = self.flags();
+        flags.retain(|it| self.is_open(it));
         flags
     }
 

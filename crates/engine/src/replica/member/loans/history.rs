@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use interlock_record::{Flag, Outcome, Severity, Statement, SubjectTag};
 use interlock_rules::timeline::FlagStatus;
 
+use super::derive::Derivation;
+use super::limits::is_flag;
+use super::merge::{MergedLoan, is_listed, time};
 use crate::ledger::rows::DatedState;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::Derivation;
-use crate::replica::member::loans::limits::is_flag;
-use crate::replica::member::loans::merge::{MergedLoan, is_listed, time};
 use crate::replica::step::interface::LoanCaveat;
 
 /// The result of completing a loan's history.
@@ -139,11 +139,7 @@ impl<'a> Derivation<'a> {
             return Err(LoanCaveat::Held(held.placed.position.sequence));
         }
         // Further documents get a copy of the current flag instead, as soon as no dispute prevents it.
-        let is_deciding = self
-            .loan
-            .row
-            .payment()
-            .is_some_and(|it| it.as_of == state.as_of);
+        let is_deciding = self.loan.row.deciding_as_of() == Some(state.as_of);
         if is_deciding && known.iter().any(|it| self.is_open(it)) && self.stays_flagged() {
             return Ok(());
         }

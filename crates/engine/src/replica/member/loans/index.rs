@@ -2,10 +2,10 @@
 
 use interlock_record::{Outcome, Resolve, Statement};
 
+use super::lost::conceded;
+use super::waiting::BUCKET_BYTES;
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
 use crate::ledger::{Column, LOANS, Ledger, LedgerError, loan_key};
-use crate::replica::member::loans::lost::conceded;
-use crate::replica::member::loans::waiting::BUCKET_BYTES;
 use crate::replica::publish::own_case_number;
 use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;

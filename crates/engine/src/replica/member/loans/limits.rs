@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use interlock_record::{Flag, Statement, SubjectTag, WithdrawCause};
 use interlock_rules::charter::day_of;
 
+use super::derive::Derived;
+use super::history::PastStates;
+use super::waiting::WaitingQueue;
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
-use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::history::PastStates;
-use crate::replica::member::loans::waiting::WaitingQueue;
 use crate::replica::publish::withdrawal;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, MAX_FLAGS_ON_SUBJECT_A_DAY};

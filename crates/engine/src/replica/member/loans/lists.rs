@@ -7,17 +7,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{SubjectTag, Time};
-use interlock_types::audit::AuditFacts;
 use interlock_types::effects::ImportFile;
 
+use super::index::LoanIndex;
+use super::merge::{MergedLoan, time};
 use crate::ledger::rows::{
     Absence, ListEdition, ListMembership, ListTotals, ListedLoanRow, LoanListRow, LoanRow,
     PackedLoanRow, StoredRow as _, can_be_absent,
 };
 use crate::ledger::{Column, Ledger, LedgerError, loan_key};
-use crate::local::{Actor, AuditDetail, AuditEntry, LoanSettings, append_audit};
-use crate::replica::member::loans::index::LoanIndex;
-use crate::replica::member::loans::merge::{MergedLoan, time};
+use crate::local::{Actor, LoanSettings};
 use crate::replica::step::interface::{FinishedList, ListPart};
 use crate::replica::step::work::Work;
 
@@ -224,17 +223,8 @@ fn audit(
     person: &Actor,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let detail = AuditDetail {
-        text: format!("{count} absent from {name:?} as of {}", time(*as_of)),
-        facts: AuditFacts::default(),
-    };
-    let entry = AuditEntry {
-        person,
-        act,
-        subject: None,
-        detail,
-    };
-    append_audit(&mut work.draft, work.now, entry).map(drop)
+    let text = format!("{count} absent from {name:?} as of {}", time(*as_of));
+    work.append_audit(person, act, None, text.into()).map(drop)
 }
 
 /// Compares all stored loans with an edition of a complete list.
@@ -336,7 +326,7 @@ impl ListScan {
             self.totals.listed_overdue += u64::from(latest.is_overdue());
         } else if can_be_absent(&latest) {
             let PackedLoanRow(row) = PackedLoanRow::decode(value)?;
-            let mut tags = row.borrower().into_iter().flat_map(|it| it.all);
+            let mut tags = row.all_tags();
             if row.is_missing_from(&self.edition)
                 && !tags.any(|it| self.unreported.contains(&it))
                 && time(row.reported_at) > self.kept_since

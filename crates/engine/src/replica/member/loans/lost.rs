@@ -9,12 +9,11 @@ use interlock_record::{
 };
 use interlock_rules::timeline::{FlagDispute, dispute_of};
 
+use super::merge::time;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::ledger::{Feature, LedgerError};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
-use crate::replica::member::loans::activity::{disproved_at, grants, is_disproved, own_activities};
-use crate::replica::member::loans::merge::time;
 use crate::replica::publish::{denies_loan, own_case_number};
 
 /// Everything that a loan's standing depends on, apart from its reports.
@@ -84,8 +83,8 @@ impl History<'_> {
 
         // A correction during the dispute may have replaced the activity by one that still counts,
         // except at a counter, which the loan reaches as upheld.
-        let mut recorded = tags.flat_map(|on| grants(self, on, number));
-        if recorded.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(self, it))
+        let mut recorded = tags.flat_map(|on| self.grants_on(on, number));
+        if recorded.any(|(_, it)| it.withdrawn_at.is_none() && !self.is_disproved(it))
             && !Feature::Counter.is_used_by(self.reader.ledger)?
         {
             activities.retain(|it| it.is_permanent);
@@ -152,22 +151,21 @@ impl History<'_> {
 
     /// Whether anything on these tags was ever disputed or conceded.
     pub(super) fn has_disputes(&self) -> bool {
-        let mut statements = self.tags.iter().flat_map(|on| &on.known.statements);
-        statements.any(|placed| {
-            matches!(placed.statement, Statement::Dispute(_))
-                || conceded(&placed.statement).is_some()
+        self.disputed().next().is_some()
+    }
+
+    /// The statements on these tags that were ever disputed or conceded.
+    fn disputed(&self) -> impl Iterator<Item = StatementId> {
+        let statements = self.tags.iter().flat_map(|on| &on.known.statements);
+        statements.filter_map(|placed| match &placed.statement {
+            Statement::Dispute(it) => Some(it.flag),
+            other => conceded(other),
         })
     }
 
     /// The case number of each of this member's statements that was ever disputed or conceded.
     pub(super) fn disputed_numbers(&self) -> Result<BTreeSet<Option<String>>, LedgerError> {
-        let statements = self.tags.iter().flat_map(|on| &on.known.statements);
-        let disputed: BTreeSet<_> = statements
-            .filter_map(|placed| match &placed.statement {
-                Statement::Dispute(it) => Some(it.flag),
-                other => conceded(other),
-            })
-            .collect();
+        let disputed: BTreeSet<_> = self.disputed().collect();
 
         self.own_statements()
             .filter(|it| disputed.contains(&it.id))
@@ -232,7 +230,7 @@ impl History<'_> {
         number: &str,
     ) -> Vec<(StatementId, LostActivity)> {
         let own: Vec<_> = tags
-            .flat_map(|on| own_activities(self, on, kind, number))
+            .flat_map(|on| self.own_activities(on, kind, number))
             .collect();
         let last_recorded = own.iter().map(|(_, it)| it.position.time).max();
 
@@ -241,7 +239,7 @@ impl History<'_> {
             let mut withdrawals = self.withdrawals(id);
             let concession = withdrawals.find(|(_, cause)| *cause == WithdrawCause::DisputeUpheld);
             let conceded_at = concession.map(|(placed, _)| placed.position.time);
-            let Some(closed_at) = disproved_at(self, activity).or(conceded_at) else {
+            let Some(closed_at) = self.disproved_at(activity).or(conceded_at) else {
                 continue;
             };
 

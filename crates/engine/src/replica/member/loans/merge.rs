@@ -18,10 +18,10 @@ use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
+use super::read_history::EvidenceFindings;
+use super::recovery::ResentReports;
 use crate::ledger::rows::{DatedState, GrantRow, LoanRow};
 use crate::local::IdentifierTags;
-use crate::replica::member::loans::read_history::EvidenceFindings;
-use crate::replica::member::loans::recovery::ResentReports;
 use crate::replica::step::interface::{LoanCaveat, LoanReport, LoanResult};
 
 use self::borrower::is_same_person;
@@ -34,6 +34,8 @@ const MAX_IDENTIFIERS: usize = 64;
 /// long as the reports only add to the end of its history.
 #[derive(Debug)]
 pub(super) struct MergedLoan {
+    /// The lender's number of the loan.
+    pub number: String,
     /// The row before the batch.
     pub stored: LoanRow,
     /// The merged row, except for its identifiers.
@@ -130,7 +132,7 @@ struct LatestReport {
 }
 
 impl MergedLoan {
-    pub(super) fn new(stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
+    pub(super) fn new(number: &str, stored: Option<LoanRow>, now: Time, is_backfill: bool) -> Self {
         let mut stored = stored.unwrap_or(LoanRow {
             latest: no_state(),
             ..LoanRow::default()
@@ -139,6 +141,7 @@ impl MergedLoan {
         upgrade(&mut stored);
 
         Self {
+            number: number.to_owned(),
             borrower: stored.borrower(),
             row: stored.clone(),
             stored,
@@ -175,8 +178,7 @@ impl MergedLoan {
 
     /// Notes when the loan began to run with its present tags. Until then, flags on them went unseen.
     pub(super) fn note_monitoring(&mut self) {
-        let known = self.stored.identifiers.iter().flat_map(|it| &it.tags);
-        let is_known = |it: &IdentifierTags| known.clone().any(|tag| *tag == it.current.0);
+        let is_known = |it: &IdentifierTags| self.stored.has_tag(&it.current.0);
         let continues = self.stored.is_running() && self.borrower.iter().all(is_known);
         self.row.monitored_since = Some(if continues {
             self.stored.latest_start()

@@ -96,6 +96,7 @@ mod renewal;
 mod renumbered;
 mod repeats;
 mod replay;
+mod row;
 mod sale;
 mod standing;
 mod switch;
@@ -120,14 +121,14 @@ pub(crate) use waiting::WaitingQueue;
 
 use interlock_record::{Reason, Statement, StatementId, Time};
 
+use self::limits::Admission;
+use self::merge::upgrade;
+use self::plan::{Plan, PlannedLoan, plan};
+use self::repeats::RepeatFilter;
 use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
 use crate::ledger::{Column, Feature, LedgerError, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History};
-use crate::replica::member::loans::activity::{grants, is_disproved};
-use crate::replica::member::loans::merge::upgrade;
-use crate::replica::member::loans::plan::{LoanWrite, Plan, plan};
-use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::publish::{Publisher, drop_simulated_case, keep_known_case, reader};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::destroy_loan;
@@ -159,7 +160,7 @@ impl StoredLoan {
 impl<'a> EvidenceReader<'a> {
     /// The evidence on all tags of a loan's borrower.
     pub(crate) fn borrower_history(self, row: &LoanRow) -> Result<History<'a>, LedgerError> {
-        self.history(row.borrower().into_iter().flat_map(|it| it.all))
+        self.history(row.all_tags())
     }
 
     /// The loan with this number, unless it was never reported or has expired.
@@ -176,26 +177,23 @@ impl<'a> EvidenceReader<'a> {
             return Ok(None);
         }
 
-        let borrower = row.borrower();
-        let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
+        let history = self.borrower_history(&row)?;
         let mut flags =
             history.own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
         // A record has one copy of the flag per document. Keep the first, which is under the
         // preferred one.
         flags.dedup_by_key(|it| (it.placed.position.time, it.flag.observed_at));
 
-        let mut grants = history
-            .tags
-            .iter()
-            .flat_map(|on| grants(&history, on, number));
         let is_running = match row.counted {
             Some(_) => row.counted().is_running(),
-            None => grants.any(|(_, it)| it.withdrawn_at.is_none() && !is_disproved(&history, it)),
+            None => history
+                .grants(number)
+                .any(|(_, it)| it.withdrawn_at.is_none() && !history.is_disproved(it)),
         };
 
         Ok(Some(StoredLoan {
+            identifier: row.borrower().into_iter().next(),
             row,
-            identifier: borrower.into_iter().next(),
             flag: flags.last().map(|it| it.placed.id),
             is_running,
         }))
@@ -219,11 +217,7 @@ impl<'a> EvidenceReader<'a> {
         };
         upgrade(&mut row);
 
-        let mut later = row
-            .history
-            .iter()
-            .map(|it| &it.state)
-            .filter(|it| it.as_of >= since.micros());
+        let mut later = row.states().filter(|it| it.as_of >= since.micros());
         Ok(later.any(|it| it.is_caught_up() || self.is_member(it.buyer.as_deref())))
     }
 
@@ -285,7 +279,9 @@ pub(crate) fn report_loans(
         work,
     };
     // The breaker holds whole records, so flags over the quota get records of their own.
-    let held = writes.extract_if(.., |write| write.is_held).collect();
+    let held = writes
+        .extract_if(.., |write| write.admission == Ok(Admission::Held))
+        .collect();
     for mut writes in [writes, held] {
         if let Err(refused) = executor.sign_statements(&mut writes)? {
             return Ok(Err(refused));
@@ -352,7 +348,7 @@ impl PlanExecutor<'_, '_> {
     /// Signs the loans' statements.
     fn sign_statements(
         &mut self,
-        writes: &mut [LoanWrite],
+        writes: &mut [PlannedLoan],
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
         let mut drafts = Vec::new();
         let mut atomic = Vec::new();
@@ -376,12 +372,21 @@ impl PlanExecutor<'_, '_> {
         for write in writes {
             let statements = std::mem::take(&mut write.statements);
             for ((report, statement), (id, sequence)) in statements.iter().zip(&mut signed) {
-                self.note_signed(write, *report, (id, sequence));
+                let row = if write.admission.is_err() {
+                    &mut write.loan.stored
+                } else {
+                    &mut write.loan.row
+                };
+                row.derived.push(LoanRow::id_prefix(id));
+                self.answer.outcomes[*report].ids.push(id);
+                self.answer.sequence = sequence;
+
                 write.loan.note_late_flag(id, statement, self.work);
                 if matches!(statement, Statement::Cure(_) | Statement::Withdraw(_)) {
                     write.loan.mark_end(id);
                 }
-                if write.is_held && matches!(statement, Statement::Flag(_)) {
+                if write.admission == Ok(Admission::Held) && matches!(statement, Statement::Flag(_))
+                {
                     self.answer.outcomes[*report].caveat = Some(LoanCaveat::Held(sequence));
                 }
             }
@@ -389,27 +394,10 @@ impl PlanExecutor<'_, '_> {
         Ok(Ok(()))
     }
 
-    /// Notes a signed statement's id and sequence number in the answer and in its loan's row.
-    fn note_signed(
-        &mut self,
-        write: &mut LoanWrite,
-        report: usize,
-        (id, sequence): (StatementId, u64),
-    ) {
-        let row = if write.is_refused {
-            &mut write.loan.stored
-        } else {
-            &mut write.loan.row
-        };
-        row.derived.push(LoanRow::id_prefix(id));
-        self.answer.outcomes[report].ids.push(id);
-        self.answer.sequence = sequence;
-    }
-
     /// Stores each loan's row, its audit entries and its simulated flag.
     fn store_loans(
         &mut self,
-        writes: &mut [LoanWrite],
+        writes: &mut [PlannedLoan],
     ) -> Result<Result<(), PublishRefused>, LedgerError> {
         let evidence = EvidenceCache::default();
         for write in writes {
@@ -419,7 +407,7 @@ impl PlanExecutor<'_, '_> {
                 .as_ref()
                 .map(|flag| draft(flag, write, &mut self.seed));
 
-            if write.is_refused {
+            if write.admission.is_err() {
                 self.store_refused(write);
             } else {
                 self.store_merged(write, &evidence)?;
@@ -439,9 +427,12 @@ impl PlanExecutor<'_, '_> {
 
     /// Keeps the previous row of a loan whose reports a limit has refused, with the ids of any cures
     /// and withdrawals that were signed anyway.
-    fn store_refused(&mut self, write: &mut LoanWrite) {
-        let LoanWrite {
-            key, loan, derived, ..
+    fn store_refused(&mut self, write: &mut PlannedLoan) {
+        let PlannedLoan {
+            reports,
+            loan,
+            derived,
+            ..
         } = write;
         let mut stored = loan.stored.clone();
 
@@ -455,32 +446,31 @@ impl PlanExecutor<'_, '_> {
         }
 
         if !stored.content_id.is_empty() {
-            self.work.draft.put(std::mem::take(key), &stored);
+            self.work
+                .draft
+                .put(std::mem::take(&mut reports.key), &stored);
         }
     }
 
     /// Moves the merged row out of a write and into the ledger.
     fn store_merged(
         &mut self,
-        write: &mut LoanWrite,
+        write: &mut PlannedLoan,
         evidence: &EvidenceCache,
     ) -> Result<(), LedgerError> {
-        let batch = self.batch;
-        let number = &batch.reports[write.report].loan;
-        let LoanWrite {
-            key,
-            report,
+        let PlannedLoan {
             reports,
             loan,
             derived,
             ..
         } = write;
-        let key = std::mem::take(key);
+        let key = std::mem::take(&mut reports.key);
+        let number = &loan.number;
         // A write without a change derives no simulated flag to replace the stored one.
-        let is_change = self.answer.outcomes[*report].is_change;
+        let is_change = self.answer.outcomes[reports.main].is_change;
         let derives_current = is_change && (loan.is_current() || loan.is_restored());
 
-        loan.note_eased_flags(number, self.feeds, self.work)?;
+        loan.note_eased_flags(self.feeds, self.work)?;
         let mut row = std::mem::take(&mut loan.row);
         row.identifiers = loan.borrower.iter().map(LoanIdentifierRow::from).collect();
 
@@ -519,12 +509,11 @@ impl PlanExecutor<'_, '_> {
 
         if self.work.uses_counter && self.work.mode != Mode::Simulated {
             let filter = self.repeat_filter.as_ref();
-            let is_queued = counter::queue(
-                number, loan, &mut row, filter, evidence, self.feeds, self.work,
-            )?;
+            let is_queued =
+                counter::queue(loan, &mut row, filter, evidence, self.feeds, self.work)?;
             if !is_queued {
                 // The node need not find out whether the counter refuses these reports.
-                for report in &*reports {
+                for report in &reports.indexes {
                     self.answer.outcomes[*report].running = None;
                 }
             }
@@ -548,7 +537,7 @@ impl PlanExecutor<'_, '_> {
 }
 
 /// Salts a statement, and adds the reference of the notice that the borrower got about its state.
-fn draft(statement: &Statement, write: &LoanWrite, seed: &mut Seed) -> SaltedDraft {
+fn draft(statement: &Statement, write: &PlannedLoan, seed: &mut Seed) -> SaltedDraft {
     let row = &write.loan.row;
     let state = match statement {
         Statement::Flag(flag) => row

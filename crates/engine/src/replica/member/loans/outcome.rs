@@ -4,13 +4,11 @@ use interlock_record::{CureKind, IdType, Statement, WithdrawCause};
 use interlock_rules::timeline::moot_dispute;
 use interlock_types::loans::LoanStatus;
 
+use super::derive::Derived;
+use super::merge::{Merged, MergedLoan, time};
+use super::waiting::is_waiting_history;
 use crate::ledger::LedgerError;
-use crate::ledger::rows::LoanRow;
 use crate::replica::evidence::known::History;
-use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::member::loans::waiting::is_waiting_history;
 use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
 /// The result of an accepted report, and its most important caveat. A repeat gets the same warning
@@ -92,7 +90,7 @@ fn remarks(
     loan: &MergedLoan,
     derived: &Derived,
 ) -> impl Iterator<Item = LoanCaveat> {
-    let keeps_fraud_flags = derived.mistakes.keeps_fraud_flags;
+    let keeps_fraud_flags = derived.keeps_fraud_flags;
     let removes_document = report.correction && !loan.changes.removed.is_empty();
     let document_waits = derived.current.has_waiting_document && !merged.is_past;
     let id_numbers = report
@@ -181,12 +179,12 @@ fn loan_warnings(
     }
 
     // A payment can bounce, but an outdated extract is the likelier cause.
-    let before = row.history.iter().rfind(|it| it.state.as_of < state.as_of);
-    if let Some(settled) = before.filter(|it| it.state.status() == LoanStatus::Settled)
+    let before = row.states().rfind(|it| it.as_of < state.as_of);
+    if let Some(settled) = before.filter(|it| it.status() == LoanStatus::Settled)
         && report.reinstated_at.is_none()
         && !loan.is_backfill
     {
-        warnings.push(LoanCaveat::Reopened(time(settled.state.as_of)));
+        warnings.push(LoanCaveat::Reopened(time(settled.as_of)));
     }
     warnings
 }
@@ -208,9 +206,7 @@ fn later_flag_ended(
 ) -> Option<LoanCaveat> {
     let later = loan
         .row
-        .history
-        .iter()
-        .map(|it| &it.state)
+        .states()
         .filter(|it| it.as_of >= report.state.as_of);
     let is_unpaid = later
         .chain([&report.state])
@@ -308,16 +304,12 @@ const fn result_with_caveat(result: LoanResult, caveat: LoanCaveat, is_repeat: b
 /// Whether this member has ever flagged or shared the loan under the borrower's tags.
 pub(super) fn has_statements(number: &str, history: &History<'_>) -> bool {
     !history.own_flags(|it| it.is_of_loan(number)).is_empty()
-        || history
-            .tags
-            .iter()
-            .any(|on| !grants(history, on, number).is_empty())
+        || history.grants(number).next().is_some()
 }
 
 /// For a repayment that matches no flag: the open cases that may be the same loan.
 pub(super) fn similar_cases(
-    number: &str,
-    row: &LoanRow,
+    MergedLoan { number, row, .. }: &MergedLoan,
     history: &History<'_>,
 ) -> Result<Vec<String>, LedgerError> {
     if row.payment().is_none_or(|it| it.status().is_in_arrears())

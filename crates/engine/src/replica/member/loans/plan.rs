@@ -16,18 +16,18 @@ use interlock_record::{Measure, Statement, StatementId, Time};
 use interlock_rules::policy::Schedule;
 
 use self::measures::PlannedStatements;
+use super::borrowers::Borrowers;
+use super::derive::Derived;
+use super::limits::{Admission, Budget};
+use super::merge::{Merged, MergedLoan, time};
+use super::outcome::{moot_dispute_caveat, similar_cases};
+use super::read_history::read_history_and_add_tags;
+use super::recovery::LossRecovery;
+use super::repeats::RepeatFilter;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{Absence, ImportRow, LoanListRow, LoanRow};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceReader, History};
-use crate::replica::member::loans::borrowers::Borrowers;
-use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::limits::{Admission, Budget};
-use crate::replica::member::loans::merge::{Merged, MergedLoan, time};
-use crate::replica::member::loans::outcome::{moot_dispute_caveat, similar_cases};
-use crate::replica::member::loans::read_history::read_history_and_add_tags;
-use crate::replica::member::loans::recovery::LossRecovery;
-use crate::replica::member::loans::repeats::RepeatFilter;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
@@ -35,33 +35,14 @@ use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanRe
 /// The outcomes of a batch, and the writes that bring them about.
 pub(super) struct Plan {
     pub outcomes: Vec<LoanOutcome>,
-    pub writes: Vec<LoanWrite>,
+    /// The loans whose statements and rows are to be written.
+    pub writes: Vec<PlannedLoan>,
     /// The new rows of the loans that need no statement, each with the index of its report. They are steady,
     /// or have just become absent.
     pub continued: Vec<(usize, LoanRow)>,
     /// Earlier statements whose loan number the node may have lost, each with the index of a report
     /// that has the number.
     pub numbered: Vec<(StatementId, usize)>,
-}
-
-/// What to write for one loan.
-pub(super) struct LoanWrite {
-    /// The key of its row.
-    pub key: Vec<u8>,
-    /// The index of its main report, whose outcome describes the whole loan.
-    pub report: usize,
-    /// The indexes of all of its reports.
-    pub reports: Vec<usize>,
-    /// The statements to sign, each with the index of the report whose outcome lists it.
-    pub statements: Vec<(usize, Statement)>,
-    pub loan: MergedLoan,
-    pub derived: Derived,
-    /// The flag to keep locally instead of signing it.
-    pub simulated: Option<Statement>,
-    /// Whether the breaker will hold its current flag.
-    pub is_held: bool,
-    /// Whether the reports are refused, so that the row stays as it was.
-    pub is_refused: bool,
 }
 
 /// Plans a batch. `keys` has the key of each report's loan.
@@ -169,27 +150,28 @@ struct Planner<'a> {
 }
 
 /// The reports that a batch has on one loan.
-struct LoanReports<'a> {
-    number: &'a str,
+pub(super) struct LoanReports {
+    /// The key of the loan's row.
+    pub key: Vec<u8>,
     /// Their indexes in the batch.
-    indexes: &'a [usize],
+    pub indexes: Vec<usize>,
     /// Those that the merge has accepted, with their indexes.
     accepted: Vec<(usize, Merged)>,
     /// The index of the report whose outcome describes the whole loan.
-    main: usize,
+    pub main: usize,
 }
 
 /// A loan whose statements have been chosen.
-struct PlannedLoan<'a> {
-    reports: LoanReports<'a>,
-    loan: MergedLoan,
-    derived: Derived,
-    /// See [`LoanWrite::statements`].
-    statements: Vec<(usize, Statement)>,
-    /// See [`LoanWrite::simulated`].
-    simulated: Option<Statement>,
-    /// The verdict of the limits. An error refuses all of the loan's reports.
-    admission: Result<Admission, LoanCaveat>,
+pub(super) struct PlannedLoan {
+    pub reports: LoanReports,
+    pub loan: MergedLoan,
+    pub derived: Derived,
+    /// The statements to sign, each with the index of the report whose outcome lists it.
+    pub statements: Vec<(usize, Statement)>,
+    /// The flag to keep locally instead of signing it.
+    pub simulated: Option<Statement>,
+    /// The verdict of the limits. An error refuses all of the loan's reports, so that the row stays as it was.
+    pub admission: Result<Admission, LoanCaveat>,
     /// Whether the row changes, or there are statements to sign.
     is_change: bool,
     /// Whether the reports are accepted and this node sends loans to a counter.
@@ -229,30 +211,34 @@ impl Planner<'_> {
             }
         }
 
-        let mut loan = MergedLoan::new(stored, self.reader.now, self.batch.is_backfill);
+        let mut loan = MergedLoan::new(number, stored, self.reader.now, self.batch.is_backfill);
         loan.row.absence = end.or(loan.row.absence);
         let accepted = self.merge(&mut loan, indexes)?;
         let highest = accepted.iter().max_by_key(|(_, merged)| rank(*merged));
         let main = highest.map_or(indexes[0], |(index, _)| *index);
         let mut reports = LoanReports {
-            number,
-            indexes,
+            key: key.to_vec(),
+            indexes: indexes.to_vec(),
             accepted,
             main,
         };
 
-        let (history, findings) = read_history_and_add_tags(
-            number,
+        let history = read_history_and_add_tags(
             &mut loan,
             (&self.reports[main], &self.batch.reports),
             &self.borrowers,
         )?;
-        loan.findings = findings;
+
         self.reinstate(&mut loan, &mut reports.accepted);
 
         // Each outcome shows the borrower's measure before and after the loan's statements.
-        let borrower_tags = self.borrower_tags(&loan, main, &history)?;
-        let borrower = borrower_tags.evidence(&history);
+        // The report's tags count too, because a loan has no borrower once it is reported in error.
+        let mut tags: Vec<_> = loan.tags().collect();
+        tags.extend(self.reports[main].borrower.iter().flat_map(|it| &it.all));
+        let unread = tags.iter().filter(|tag| history.tag(**tag).is_none());
+        let further = self.borrowers.history(unread.copied())?;
+        let all = history.tags.iter().chain(&further.tags);
+        let borrower: Vec<_> = all.filter(|on| tags.contains(&on.tag)).collect();
         let former: Vec<_> = loan
             .findings
             .retracted
@@ -275,8 +261,7 @@ impl Planner<'_> {
         }
         self.fill_results(&mut planned);
         if !self.batch.is_backfill {
-            self.plan.outcomes[main].similar_cases =
-                similar_cases(number, &planned.loan.row, &history)?;
+            self.plan.outcomes[main].similar_cases = similar_cases(&planned.loan, &history)?;
         }
         self.note_changes(&planned, &history);
 
@@ -286,7 +271,7 @@ impl Planner<'_> {
                 self.plan.outcomes[main].former = (former_before, self.planned.measure(&former));
             }
             planned.loan.row.steady = self.steady_row(&planned, &history)?;
-            self.queue_write(key, planned, &history);
+            self.queue_write(planned, &history);
         }
         Ok(())
     }
@@ -361,16 +346,15 @@ impl Planner<'_> {
     }
 
     /// Derives a merged loan's statements, and keeps those that the limits allow.
-    fn derive_and_admit<'r>(
+    fn derive_and_admit(
         &mut self,
-        reports: LoanReports<'r>,
+        reports: LoanReports,
         mut loan: MergedLoan,
         history: &History<'_>,
-    ) -> Result<PlannedLoan<'r>, LedgerError> {
-        let LoanReports { number, main, .. } = reports;
-        let (mut derived, mut simulated) =
-            self.derive(number, &mut loan, &reports.accepted, history)?;
-        let numbered = loan.numbered(number, history);
+    ) -> Result<PlannedLoan, LedgerError> {
+        let main = reports.main;
+        let (mut derived, mut simulated) = self.derive(&mut loan, &reports.accepted, history)?;
+        let numbered = loan.numbered(history).into_iter();
         self.plan.numbered.extend(numbered.map(|id| (id, main)));
 
         let admission = if self.lacks_sharing_choice(&reports, &loan, &derived, history) {
@@ -384,7 +368,7 @@ impl Planner<'_> {
             loan.mark_waiting(&derived, self.next_record_time());
         }
         if derived.advice.is_none() {
-            derived.advice = moot_dispute_caveat(number, &derived, history);
+            derived.advice = moot_dispute_caveat(&loan.number, &derived, history);
         }
 
         let is_stored = is_accepted && loan.is_changed();
@@ -396,7 +380,8 @@ impl Planner<'_> {
             self.mark_private(&reports, &mut loan, history);
         }
         let statements = self.attribute(&derived, main, &reports.accepted);
-        let is_counted = is_accepted && self.sends_to_counter();
+        let is_counted =
+            is_accepted && self.settings.uses_counter && self.settings.mode != Mode::Simulated;
         Ok(PlannedLoan {
             is_change: is_stored || !statements.is_empty(),
             is_counted,
@@ -416,10 +401,6 @@ impl Planner<'_> {
         time(last.map_or(0, |it| it.micros() + 1)).max(self.reader.now)
     }
 
-    fn sends_to_counter(&self) -> bool {
-        self.settings.uses_counter && self.settings.mode != Mode::Simulated
-    }
-
     /// Whether repeating an imported state confirms it, so that undoing that import leaves it. A
     /// person's repeat needs no approval and has no undo, so it must not block a colleague's undo.
     const fn may_confirm_import(&self) -> bool {
@@ -428,7 +409,7 @@ impl Planner<'_> {
 
     /// Whether a repeat marks the loan as private, confirms an imported state, or has the number that
     /// the stored row lacks.
-    fn completes_row(&self, planned: &PlannedLoan<'_>) -> bool {
+    fn completes_row(&self, planned: &PlannedLoan) -> bool {
         let stored = &planned.loan.stored;
         let is_accepted = planned.admission.is_ok() && !planned.reports.accepted.is_empty();
         let adds_number = is_accepted && stored.number.is_none() && stored.is_running();
@@ -438,40 +419,23 @@ impl Planner<'_> {
     }
 
     /// Completes a loan's row and its main outcome, and adds its write to the plan.
-    fn queue_write(&mut self, key: &[u8], planned: PlannedLoan<'_>, history: &History<'_>) {
-        let PlannedLoan {
-            reports,
-            mut loan,
-            derived,
-            statements,
-            simulated,
-            admission,
-            is_change,
-            ..
-        } = planned;
-
-        self.plan.outcomes[reports.main].borrower_corrected = loan.changes.borrower_corrected;
+    fn queue_write(&mut self, mut planned: PlannedLoan, history: &History<'_>) {
+        let loan = &mut planned.loan;
+        self.plan.outcomes[planned.reports.main].borrower_corrected =
+            loan.changes.borrower_corrected;
 
         let import = self.batch.author.import;
-        if !is_change && let Some(id) = import {
+        if !planned.is_change
+            && let Some(id) = import
+        {
             loan.mark_repeated(id);
         }
-        self.finish_row(&mut loan, &derived, history);
-        if is_change || self.may_confirm_import() {
+        self.finish_row(loan, &planned.derived, history);
+        if planned.is_change || self.may_confirm_import() {
             loan.mark_states(import);
         }
 
-        self.plan.writes.push(LoanWrite {
-            key: key.to_vec(),
-            report: reports.main,
-            reports: reports.indexes.to_vec(),
-            statements,
-            loan,
-            derived,
-            simulated,
-            is_held: admission == Ok(Admission::Held),
-            is_refused: admission.is_err(),
-        });
+        self.plan.writes.push(planned);
     }
 
     /// Pairs each statement with the report whose outcome lists it. A history flag belongs to the

@@ -2,17 +2,16 @@
 //! the loan's row was lost.
 
 use interlock_record::{Reason, StatementId, SubjectTag, Time, WithdrawCause};
-use interlock_types::loans::LoanStatus;
+use interlock_types::loans::{LoanState, LoanStatus};
 
+use super::borrowers::Borrowers;
+use super::lost::LoanDisputes;
+use super::merge::MergedLoan;
+use super::standing::standing;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::LoanRow;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag};
-use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::borrowers::Borrowers;
-use crate::replica::member::loans::lost::LoanDisputes;
-use crate::replica::member::loans::merge::MergedLoan;
-use crate::replica::member::loans::standing::standing;
 use crate::replica::step::interface::LoanReport;
 
 /// What the evidence says about a loan, beyond its reports.
@@ -30,14 +29,14 @@ pub(super) struct EvidenceFindings {
     pub renumbered_flags: Vec<StatementId>,
 }
 
-/// Reads the loan's evidence, and adds to the loan every further tag on which its case is flagged.
+/// Reads the loan's evidence, and adds to the loan its `findings` and every further tag on which its case is flagged.
 /// `report` is its main report, and `batch` has those of all loans.
 pub(super) fn read_history_and_add_tags<'a>(
-    number: &str,
     loan: &mut MergedLoan,
     (report, batch): (&LoanReport, &[LoanReport]),
     borrowers: &Borrowers<'a>,
-) -> Result<(History<'a>, EvidenceFindings), LedgerError> {
+) -> Result<History<'a>, LedgerError> {
+    let number = loan.number.as_str();
     let related = |identifiers: &[IdentifierTags]| {
         let mut history = borrowers.history(borrowers.read(identifiers)?.profile.subjects())?;
         history.add_siblings(number, |id| !loan.stored.has_derived(id))?;
@@ -55,13 +54,12 @@ pub(super) fn read_history_and_add_tags<'a>(
         .collect();
     retracted.extend(&removed);
 
-    let stored = loan.stored.borrower();
     let mut has_new_tag = false;
     let is_adopted = |it: &KnownFlag<'_>| it.has_case(Some(number)) && it.is_live();
     for it in history.own_flags(|it| is_adopted(it) && !removed.contains(&it.on.tag)) {
         let tag = it.on.tag;
         // For example, the tag's pepper was missing when the report first came.
-        has_new_tag |= stored.iter().all(|known| !known.all.contains(&tag));
+        has_new_tag |= !loan.stored.has_tag(&tag.0);
         if loan.tags().all(|known| known != tag) {
             loan.borrower
                 .push(IdentifierTags::of_tag(tag, Some(it.flag.id_type)));
@@ -70,7 +68,7 @@ pub(super) fn read_history_and_add_tags<'a>(
     loan.borrower.sort_by_key(IdentifierTags::rank);
 
     // A repayment that was itself reported is in the row, with its true date.
-    let is_reported = loan.stored.history.iter().any(|it| it.state.is_caught_up());
+    let is_reported = loan.stored.states().any(LoanState::is_caught_up);
     let erased_repayment = if is_reported {
         None
     } else {
@@ -97,14 +95,14 @@ pub(super) fn read_history_and_add_tags<'a>(
     if loan.row.latest != loan.stored.latest {
         date_repayment(number, &mut loan.row, &history);
     }
-    let findings = EvidenceFindings {
+    loan.findings = EvidenceFindings {
         retracted,
         has_new_tag,
         erased_repayment,
         disputes,
         renumbered_flags,
     };
-    Ok((history, findings))
+    Ok(history)
 }
 
 /// Treats the cures and withdrawals that other calls signed for a repayment as derived from the
@@ -123,11 +121,10 @@ fn date_repayment(number: &str, row: &mut LoanRow, history: &History<'_>) {
     };
 
     if status == LoanStatus::Settled {
-        let activities = history
-            .tags
-            .iter()
-            .flat_map(|on| grants(history, on, number));
-        for (end, cause) in activities.flat_map(|(id, _)| history.withdrawals(id)) {
+        for (end, cause) in history
+            .grants(number)
+            .flat_map(|(id, _)| history.withdrawals(id))
+        {
             if cause == WithdrawCause::Repaid {
                 mark_derived(end.id);
             }

@@ -12,15 +12,14 @@ use interlock_record::{
 };
 use interlock_types::loss::LossRow;
 
+use super::derive::Derived;
+use super::easing::FlagTrend;
+use super::limits::is_flag;
+use super::merge::{MergedLoan, time};
 use crate::ledger::rows::{ImportRow, LoanRow, ReturnedRow};
 use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
-use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::limits::is_flag;
-use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::heads::record_at;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
@@ -131,7 +130,7 @@ impl MergedLoan {
                     .last_flag
                     .is_some_and(|(_, at)| at.micros() < as_of)
         };
-        if let Some(as_of) = self.row.payment().map(|it| it.as_of)
+        if let Some(as_of) = self.row.deciding_as_of()
             && derived.statements.iter().any(is_flag)
             && is_withheld(as_of)
             && !is_new_easing(as_of)
@@ -167,21 +166,13 @@ impl MergedLoan {
 
     /// The statements for which to store the loan's number, in case the node has lost it. Peers
     /// return only its digest.
-    pub(super) fn numbered(
-        &self,
-        number: &str,
-        history: &History<'_>,
-    ) -> impl Iterator<Item = StatementId> + use<> {
-        let recorded = history
-            .tags
-            .iter()
-            .flat_map(|on| grants(history, on, number));
-        let mut ids: Vec<_> = recorded.map(|(id, _)| id).collect();
+    pub(super) fn numbered(&self, history: &History<'_>) -> Vec<StatementId> {
+        let mut ids: Vec<_> = history.grants(&self.number).map(|(id, _)| id).collect();
         if self.resent.is_possible {
-            let flags = history.own_flags(|it| it.has_case(Some(number)) && it.is_live());
+            let flags = history.own_flags(|it| it.has_case(Some(&self.number)) && it.is_live());
             ids.extend(flags.iter().map(|it| it.placed.id));
         }
-        ids.into_iter()
+        ids
     }
 
     /// For a report that signs nothing: whether it is resent, and the returned records already have
@@ -206,36 +197,24 @@ impl MergedLoan {
                     .any(|it| dated.is_flagged_by(it.flag.observed_at));
         }
 
-        let mut recorded = history
-            .tags
-            .iter()
-            .flat_map(|on| grants(history, on, number));
         status.is_paid()
             && (history
                 .repayment(Reason::Overdue, Some(number))
                 .is_some_and(|it| it.position.time.micros() >= dated.observed_at())
-                || recorded.any(|(_, it)| it.withdrawn_at.is_some()))
+                || history
+                    .grants(number)
+                    .any(|(_, it)| it.withdrawn_at.is_some()))
     }
 
     /// For an undo: treats the returned flags and activity that match the undone states as derived
     /// from them. Cures are left out. They have no `as_of` to match, and withdrawing a true one
     /// would restrict a borrower who has repaid.
-    pub(super) fn claim_returned(
-        &mut self,
-        number: &str,
-        history: &History<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn claim_returned(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
         let Some(returned) = row::<ReturnedRow>(history.reader.ledger, MetaKey::Returned.bytes())?
         else {
             return Ok(());
         };
 
-        let activities = || {
-            history
-                .tags
-                .iter()
-                .flat_map(|on| grants(history, on, number))
-        };
         for placed in history.own_statements() {
             let mut states = self.undone.states.iter();
             let is_match = match &placed.statement {
@@ -244,7 +223,7 @@ impl MergedLoan {
                 }
                 Statement::Activity(activity) => {
                     states.any(|it| it.state.granted_at == Some(activity.observed_at.micros()))
-                        && activities().any(|(id, _)| id == placed.id)
+                        && history.grants(&self.number).any(|(id, _)| id == placed.id)
                 }
                 _ => false,
             };
@@ -263,22 +242,10 @@ impl EvidenceReader<'_> {
         self,
         recall: &Recall,
     ) -> Result<Option<LoanCaveat>, LedgerError> {
-        let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        if let Some(ReturnedRow {
-            feed: Some(number),
-            last,
-            ..
-        }) = returned
+        if let Some((feed, returned)) = self.returned()?
             && let (Some(end), None | Some(Reason::Overdue)) = (recall.to, recall.reason)
             && Feature::Loans.is_used_by(self.ledger)?
-            && let Some(last) = record_at(
-                self.ledger,
-                FeedId {
-                    member: self.member,
-                    number: FeedNumber(number),
-                },
-                last,
-            )?
+            && let Some(last) = record_at(self.ledger, feed, returned.last)?
             && last.verified()?.header().time >= end
         {
             return Ok(Some(LoanCaveat::RecallIncomplete));
@@ -291,28 +258,15 @@ impl EvidenceReader<'_> {
         self,
         import: &ImportRow,
     ) -> Result<[Option<LoanCaveat>; 2], LedgerError> {
-        let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        let Some(as_of) = import.file.as_of.map(time) else {
-            return Ok([None; 2]);
-        };
-        let Some(ReturnedRow {
-            feed: Some(number),
-            latest_from,
-            last,
-            ..
-        }) = returned
+        let Some(((feed, returned), as_of)) = self.returned()?.zip(import.file.as_of.map(time))
         else {
             return Ok([None; 2]);
         };
 
-        let feed = FeedId {
-            member: self.member,
-            number: FeedNumber(number),
-        };
         let mut searched = 0;
         let mut has_flags = false;
         let mut cleared_at = None;
-        for sequence in (latest_from..=last).rev() {
+        for sequence in (returned.latest_from..=returned.last).rev() {
             let Some(stored) = record_at(self.ledger, feed, sequence)? else {
                 continue;
             };
@@ -348,6 +302,20 @@ impl EvidenceReader<'_> {
             has_flags.then_some(LoanCaveat::ReturnedFlagsLeft(as_of)),
             cleared_at.map(LoanCaveat::RepaymentLeft),
         ])
+    }
+
+    /// The records that peers have returned, if their feed is known.
+    fn returned(self) -> Result<Option<(FeedId, ReturnedRow)>, LedgerError> {
+        let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
+        Ok(returned.and_then(|it| {
+            Some((
+                FeedId {
+                    member: self.member,
+                    number: FeedNumber(it.feed?),
+                },
+                it,
+            ))
+        }))
     }
 
     /// Whether a statement is a repayment or a sale that ends the latest flag of a loan.

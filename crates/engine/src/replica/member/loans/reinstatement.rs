@@ -3,10 +3,10 @@
 
 use interlock_rules::policy::Policy;
 
+use super::merge::{MergedLoan, time};
+use super::standing::{LoanStanding, standing};
 use crate::ledger::rows::LoanRow;
 use crate::local::Actor;
-use crate::replica::member::loans::merge::{MergedLoan, time};
-use crate::replica::member::loans::standing::{LoanStanding, standing};
 use crate::replica::publish::is_same_notice;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
 
@@ -66,8 +66,8 @@ fn check_confirmation(
 impl LoanRow {
     /// Whether a report or a reinstatement had this notice up to `lost_at`.
     pub(crate) fn had_notice(&self, notice: &str, lost_at: i64) -> bool {
-        let earlier = self.history.iter().filter(|it| it.state.as_of <= lost_at);
-        let mut used: Vec<_> = earlier.flat_map(|it| &it.state.notice).collect();
+        let earlier = self.states().filter(|it| it.as_of <= lost_at);
+        let mut used: Vec<_> = earlier.flat_map(|it| &it.notice).collect();
         if self.reinstated_at <= Some(lost_at) {
             used.extend(&self.reinstatement_notice);
         }

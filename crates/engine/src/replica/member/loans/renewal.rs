@@ -7,32 +7,30 @@
 use interlock_record::{Flag, Span, Time};
 use interlock_rules::timeline::FlagStatus;
 
+use super::derive::{Derivation, Derived, derive};
+use super::easing::overstates;
+use super::merge::MergedLoan;
 use crate::ledger::rows::DatedState;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{History, KnownFlag};
-use crate::replica::member::loans::derive::{Derivation, Derived, derive};
-use crate::replica::member::loans::easing::overstates;
-use crate::replica::member::loans::merge::MergedLoan;
 
 /// Like [`derive`], after noting in the row which states are covered. `interval` is `renew_every`, or
 /// `None` if no flag covers another.
 pub(super) fn derive_with_renewals(
-    number: &str,
     loan: &mut MergedLoan,
     history: &History<'_>,
     interval: Option<Span>,
 ) -> Derived {
     loan.unpack_incomplete();
     if let Some(interval) = interval {
-        for (as_of, observed_at) in Derivation::new(number, loan, history).covered_states(interval)
-        {
+        for (as_of, observed_at) in Derivation::new(loan, history).covered_states(interval) {
             if let Some(dated) = loan.row.state_at_mut(as_of) {
                 dated.covered_by = Some(observed_at.micros());
             }
         }
     }
 
-    let derived = derive(number, loan, history);
+    let derived = derive(loan, history);
     if derived.summary.uncovered.is_empty() {
         return derived;
     }
@@ -47,7 +45,7 @@ pub(super) fn derive_with_renewals(
         loan.row.flagged_as_of.take_if(|it| *it == as_of);
         loan.due.push(as_of);
     }
-    derive(number, loan, history)
+    derive(loan, history)
 }
 
 impl Derivation<'_> {
@@ -78,7 +76,7 @@ impl Derivation<'_> {
         // Only a current flag can cover the deciding state. For a past state, any flag will do.
         let current = self.flags();
         let is_current = self.loan.is_current()
-            && row.payment().is_some_and(|it| it.as_of == state.as_of)
+            && row.deciding_as_of() == Some(state.as_of)
             && current
                 .iter()
                 .all(|it| it.flag.observed_at <= new.observed_at);

@@ -7,12 +7,12 @@
 use interlock_record::{Span, StatementId};
 use interlock_types::loans::{LoanState, LoanStatus};
 
+use super::lost::{LoanDisputes, is_arrears};
+use super::standing::standing;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::History;
-use crate::replica::member::loans::lost::{LoanDisputes, is_arrears};
-use crate::replica::member::loans::standing::standing;
 use crate::replica::publish::own_case_number;
 use crate::replica::step::interface::LoanReport;
 
@@ -104,18 +104,17 @@ impl History<'_> {
             let is_own = |buyer: &String| buyer.eq_ignore_ascii_case(self.reader.member.as_str());
             it.status() == LoanStatus::Sold && it.buyer.as_ref().is_some_and(is_own)
         };
-        let mut states = former.history.iter().map(|it| &it.state).chain(unstored);
-        let (Some(sale), Some(first)) = (states.find(is_renumbering), row.history.first()) else {
+        let mut states = former.states().chain(unstored);
+        let (Some(sale), Some(first)) = (states.find(is_renumbering), row.states().next()) else {
             return false;
         };
 
         let grant_dates = former.granted_at().zip(row.granted_at());
         let is_other = grant_dates.is_some_and(|(one, other)| one.abs_diff(other) > ONE_DAY);
         let was_reported_together = former
-            .history
-            .iter()
-            .any(|it| it.state.status() != LoanStatus::Sold && it.state.as_of >= first.state.as_of);
-        (first.state.as_of - sale.as_of).abs() <= RENUMBERED_WITHIN.micros()
+            .states()
+            .any(|it| it.status() != LoanStatus::Sold && it.as_of >= first.as_of);
+        (first.as_of - sale.as_of).abs() <= RENUMBERED_WITHIN.micros()
             && !is_other
             && !was_reported_together
     }

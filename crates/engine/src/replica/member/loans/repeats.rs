@@ -76,19 +76,6 @@ pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), Ledge
     Ok(())
 }
 
-/// Makes sure that every loan's next report is sent.
-pub(super) fn doubt_all_sent(work: &mut Work<'_>) -> Result<(), LedgerError> {
-    let outbox = OutboxRow::read(&work.draft)?;
-    work.draft.put(
-        OutboxRow::KEY.to_vec(),
-        &OutboxRow {
-            doubted_until: outbox.last,
-            ..outbox
-        },
-    );
-    Ok(())
-}
-
 /// The loan state for the counter, without the dates that change with every report.
 fn undated(row: &LoanRow) -> CountedLoan {
     CountedLoan {

@@ -10,11 +10,11 @@ use interlock_rules::charter::Charters;
 use interlock_rules::evidence::assemble;
 use interlock_rules::policy::Schedule;
 
+use super::report_loans;
 use crate::ledger::rows::CountersRow;
 use crate::ledger::{LedgerError, MemoryLedger, evidence_of};
 use crate::local::{Actor, LocalSettings};
 use crate::replica::evidence::index::SubjectEvidence;
-use crate::replica::member::loans::report_loans;
 use crate::replica::publish::{Publisher, SigningGate, SigningPrecondition};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanOutcome, LoanReport, PublishRefused, Seed};

@@ -4,9 +4,9 @@
 use interlock_record::WithdrawCause;
 use interlock_types::loans::{LoanState, LoanStatus};
 
+use super::derive::{CurrentState, Derivation};
+use super::merge::time;
 use crate::replica::evidence::known::KnownFlag;
-use crate::replica::member::loans::derive::{CurrentState, Derivation};
-use crate::replica::member::loans::merge::time;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
 
@@ -21,12 +21,11 @@ impl Derivation<'_> {
             .extend(renumbered.map(|id| withdrawal(*id, WithdrawCause::ExpiredEarly)));
 
         // A list may repeat the sale in later months without its buyer.
-        let sales = row
-            .history
-            .iter()
+        let mut sales = row
+            .states()
             .rev()
-            .take_while(|it| it.state.status() == LoanStatus::Sold);
-        let buyer = sales.into_iter().find_map(|it| it.state.buyer.as_deref());
+            .take_while(|it| it.status() == LoanStatus::Sold);
+        let buyer = sales.find_map(|it| it.buyer.as_deref());
         let is_member = reader.is_member(buyer);
 
         let payment = row
@@ -57,8 +56,7 @@ impl Derivation<'_> {
 
     /// The warning about a loan that is flagged although a member has bought it. It may have been bought back.
     pub(super) fn flagged_after_sale(&self) -> Option<LoanCaveat> {
-        let mut states = self.loan.row.history.iter().map(|it| &it.state);
-        let sale = states.rfind(|it| it.buyer.is_some())?;
+        let sale = self.loan.row.states().rfind(|it| it.buyer.is_some())?;
         (self.stays_flagged() && self.history.reader.is_member(sale.buyer.as_deref()))
             .then(|| LoanCaveat::FlaggedAfterSale(time(sale.as_of)))
     }
@@ -87,8 +85,7 @@ impl Derivation<'_> {
     /// Ends the open flags after a sale to a member. They still count as past arrears.
     fn end_flags(&mut self) -> Result<(), LoanCaveat> {
         let row = &self.loan.row;
-        let mut open = self.flags();
-        open.retain(|it| self.is_open(it));
+        let open = self.open_flags();
         if let Some(later) = open
             .iter()
             .find(|it| self.is_later(it, time(row.latest.as_of)))

@@ -13,11 +13,11 @@ use interlock_record::Span;
 use interlock_rules::policy::Policy;
 use interlock_types::loans::LoanStatus;
 
+use super::lost::LoanDisputes;
+use super::merge::time;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::member::loans::lost::LoanDisputes;
-use crate::replica::member::loans::merge::time;
 
 /// What disputes have done to a loan. The default is a loan that flags and counts as usual.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -69,82 +69,60 @@ impl EvidenceReader<'_> {
         (number, row): (&str, &LoanRow),
         entry: Option<LostActivity>,
     ) -> Result<LoanStanding, LedgerError> {
-        let borrower = row.borrower();
-        let history = self.history(borrower.iter().flat_map(|it| it.all.iter().copied()))?;
-        let disputes = history.loan_disputes((number, row), &borrower, entry, &[])?;
+        let history = self.borrower_history(row)?;
+        let disputes = history.loan_disputes((number, row), &row.borrower(), entry, &[])?;
         Ok(standing(row, &disputes, self.policy()))
     }
 }
 
 /// The standing of the loan with this row.
 pub(super) fn standing(row: &LoanRow, disputes: &LoanDisputes, policy: &Policy) -> LoanStanding {
+    let unblocked = LoanStanding {
+        uncounted: disputes.uncounted,
+        ..LoanStanding::default()
+    };
+    let Some(&last) = disputes.lost.iter().max_by_key(|it| it.closed_at) else {
+        return unblocked;
+    };
+
+    // A flag or a reinstatement ends the blocks before it.
     let flagged = disputes.flags.iter().map(|(_, observed_at)| *observed_at);
     let resumptions = flagged.chain(row.reinstated_at).chain(row.unblocked_at);
-    let last = LastBlock::find(&disputes.lost, resumptions, row, policy);
+    let (earlier, later): (Vec<_>, Vec<_>) = resumptions.partition(|at| *at <= last.closed_at);
+    let mut unresolved = disputes.lost.clone();
+    unresolved.retain(|it| earlier.iter().all(|at| *at <= it.closed_at));
 
-    let block = last.as_ref().and_then(LastBlock::in_force);
-    let cleared_until = last
-        .as_ref()
-        .map(|it| it.resumed_at.map_or(it.summary.closed_at, |at| at - 1));
-    let unresolved = last.filter(|it| it.resumed_at.is_none());
-    let has_unflagged_arrears = row.is_running()
+    // The last dispute, with the strictest terms of all unresolved ones.
+    let block = LostDispute {
+        disputed_at: unresolved.iter().filter_map(|it| it.disputed_at).max(),
+        is_denial: unresolved.iter().any(|it| it.is_denial),
+        ..last
+    };
+
+    // An impostor can pay instalments too, so a repayment says nothing against a denial.
+    let new_arrears = if block.is_denial {
+        None
+    } else {
+        new_arrears_at(row, block, policy)
+    };
+    if let Some(resumed_at) = later.into_iter().chain(new_arrears).min() {
+        return LoanStanding {
+            cleared_until: Some(resumed_at - 1),
+            ..unblocked
+        };
+    }
+
+    let is_suppressed = row.is_running()
         && row.dated_payment().is_some_and(|it| {
             (it.flagged.is_empty() || !disputes.has_live_flag)
                 && it.state.severity(policy).is_some()
         });
     LoanStanding {
-        block,
-        uncounted: disputes.uncounted,
-        is_suppressed: block.is_some() && has_unflagged_arrears,
-        cleared_until,
-        unresolved: unresolved.map_or_default(|it| it.disputes),
-    }
-}
-
-/// The last time that a loan was blocked.
-struct LastBlock {
-    /// The disputes that it lost since it was last flagged or reinstated.
-    disputes: Vec<LostDispute>,
-    /// The last of them, with the strictest terms of all.
-    summary: LostDispute,
-    /// When the block ended.
-    resumed_at: Option<i64>,
-}
-
-impl LastBlock {
-    /// `resumptions` are the times that end the blocks before them.
-    fn find(
-        lost: &[LostDispute],
-        resumptions: impl Iterator<Item = i64>,
-        row: &LoanRow,
-        policy: &Policy,
-    ) -> Option<Self> {
-        let mut disputes = lost.to_vec();
-        let last = *disputes.iter().max_by_key(|it| it.closed_at)?;
-
-        let (earlier, later): (Vec<_>, Vec<_>) = resumptions.partition(|at| *at <= last.closed_at);
-        disputes.retain(|it| earlier.iter().all(|at| *at <= it.closed_at));
-        let summary = LostDispute {
-            disputed_at: disputes.iter().filter_map(|it| it.disputed_at).max(),
-            is_denial: disputes.iter().any(|it| it.is_denial),
-            ..last
-        };
-
-        // An impostor can pay instalments too, so a repayment says nothing against a denial.
-        let new_arrears = if summary.is_denial {
-            None
-        } else {
-            new_arrears_at(row, summary, policy)
-        };
-        Some(Self {
-            disputes,
-            summary,
-            resumed_at: later.into_iter().chain(new_arrears).min(),
-        })
-    }
-
-    fn in_force(&self) -> Option<LostDispute> {
-        self.resumed_at.is_none().then_some(self.summary)
+        block: Some(block),
+        is_suppressed,
+        cleared_until: Some(block.closed_at),
+        unresolved,
+        ..unblocked
     }
 }
 

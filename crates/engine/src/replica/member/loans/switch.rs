@@ -9,12 +9,11 @@ use interlock_record::{
 };
 use interlock_rules::timeline::{ActivityDispute, dispute_of};
 
+use super::counter::reassess;
 use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, PackedLoanRow, QueuedWrite};
 use crate::ledger::{LedgerError, loan_key};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::EvidenceReader;
-use crate::replica::member::loans::activity::{is_disproved, own_activities};
-use crate::replica::member::loans::counter::reassess;
 use crate::replica::member::outbox::enqueue;
 use crate::replica::publish::{numbered_activities, own_case_number, reader};
 use crate::replica::replication::accept::Feeds;
@@ -128,7 +127,7 @@ impl EvidenceReader<'_> {
             _ => None,
         };
 
-        let names_tag = |row: &LoanRow| row.borrower().iter().any(|it| it.all.contains(&tag));
+        let names_tag = |row: &LoanRow| row.has_tag(&tag.0);
         let is_reported = |end: StatementId, cause: WithdrawCause| {
             loan.as_ref().is_some_and(|row| {
                 row.has_derived(end) && (names_tag(row) || cause == WithdrawCause::Error)
@@ -163,7 +162,7 @@ impl EvidenceReader<'_> {
             let mut same = history
                 .tags
                 .iter()
-                .flat_map(|on| own_activities(&history, on, signed.kind, number));
+                .flat_map(|on| history.own_activities(on, signed.kind, number));
             same.any(|(_, it)| {
                 it.position > state.position
                     && (it.retracted_at.is_none() || state.retracted_at.is_some())
@@ -189,7 +188,9 @@ impl EvidenceReader<'_> {
             })
         });
 
-        let lost = is_disproved(&history, state).then_some(WithdrawCause::DisputeUpheld);
+        let lost = history
+            .is_disproved(state)
+            .then_some(WithdrawCause::DisputeUpheld);
         Ok(Some(FeedActivity {
             id,
             activity: Activity {

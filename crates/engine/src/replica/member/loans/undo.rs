@@ -4,12 +4,11 @@ use interlock_record::{Flag, Reason, Statement, WithdrawCause};
 use interlock_rules::timeline::FlagStatus;
 use interlock_types::loans::LoanState;
 
+use super::derive::{Derivation, Derived};
+use super::merge::MergedLoan;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{DatedState, LoanRow};
 use crate::replica::evidence::known::{History, KnownFlag};
-use crate::replica::member::loans::activity::grants;
-use crate::replica::member::loans::derive::{Derivation, Derived};
-use crate::replica::member::loans::merge::MergedLoan;
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::publish::withdrawal;
 use crate::replica::step::interface::LoanCaveat;
@@ -17,7 +16,6 @@ use crate::replica::step::interface::LoanCaveat;
 /// If an undo leaves no report that shares the loan, keeps its activity exactly if another call or
 /// import has recorded it too.
 pub(super) fn respect_claims(
-    number: &str,
     loan: &MergedLoan,
     history: &History<'_>,
     scope: &mut UndoScope<'_>,
@@ -27,11 +25,7 @@ pub(super) fn respect_claims(
         return Ok(());
     }
 
-    for (id, activity) in history
-        .tags
-        .iter()
-        .flat_map(|on| grants(history, on, number))
-    {
+    for (id, activity) in history.grants(&loan.number) {
         let claims = scope.claims(activity.position)?;
         let end = withdrawal(id, WithdrawCause::Error);
         if claims.is_kept {
@@ -93,8 +87,9 @@ impl Derivation<'_> {
     pub(super) fn left_by_undo(&self) -> Option<LoanCaveat> {
         let since = self.loan.undone.states.first()?.observed_at();
         let row = &self.loan.row;
-        let open = self.flags().into_iter().filter(|it| self.is_open(it));
-        open.map(|it| it.flag.observed_at)
+        self.open_flags()
+            .iter()
+            .map(|it| it.flag.observed_at)
             .find(|at| at.micros() >= since && row.history.iter().all(|it| !it.is_flagged_by(*at)))
             .map(LoanCaveat::FlagLeft)
             .or_else(|| self.repayment_left())

@@ -6,12 +6,12 @@
 use interlock_record::{Reason, Recall, Span, Statement, StatementId, Time, WithdrawCause};
 use interlock_rules::evidence::recalls;
 
+use super::derive::Derived;
+use super::easing::FlagTrend;
+use super::merge::{MergedLoan, time};
 use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
 use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
 use crate::replica::evidence::known::{DelayedReport, EvidenceReader, History};
-use crate::replica::member::loans::derive::Derived;
-use crate::replica::member::loans::easing::FlagTrend;
-use crate::replica::member::loans::merge::{MergedLoan, time};
 use crate::replica::publish::reader;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
@@ -99,7 +99,7 @@ impl WaitingQueue {
     }
 
     fn contains(self, row: &LoanRow) -> bool {
-        let current = row.payment().map(|it| it.as_of);
+        let current = row.deciding_as_of();
         row.history.iter().any(|DatedState { state, waiting, .. }| {
             let queue = waiting.map(|it| {
                 match (it.is_current && Some(state.as_of) == current, it.is_easing) {
@@ -195,7 +195,6 @@ impl MergedLoan {
     /// restore them. Call it after the withdrawals are signed.
     pub(super) fn note_eased_flags(
         &self,
-        number: &str,
         feeds: &Feeds,
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
@@ -214,8 +213,9 @@ impl MergedLoan {
 
         let eased: Vec<_> = {
             let history = reader(feeds, work).history(self.tags())?;
-            let mut flags = history
-                .own_flags(|it| it.flag.reason == Reason::Overdue && it.has_case(Some(number)));
+            let mut flags = history.own_flags(|it| {
+                it.flag.reason == Reason::Overdue && it.has_case(Some(&self.number))
+            });
             let last = flags.last().map(|it| it.placed.position.time);
             flags.retain(|it| {
                 it.closed_at() > last
@@ -227,13 +227,11 @@ impl MergedLoan {
         };
 
         for flag in eased {
-            let eased_as_of = Some(state.as_of);
-            let rule_version = state.rule_version.clone();
             DelayedReport {
                 since: waiting.since,
                 flag,
-                eased_as_of,
-                rule_version,
+                eased_as_of: Some(state.as_of),
+                rule_version: state.rule_version.clone(),
                 facts: DelayedReport::facts(state),
             }
             .store(&mut work.draft);
@@ -244,7 +242,7 @@ impl MergedLoan {
     /// Marks the states whose flags have to wait, and unmarks the others that were derived.
     /// `since` is the time that the feed's next record would have.
     pub(super) fn mark_waiting(&mut self, derived: &Derived, since: Time) {
-        let payment = self.row.payment().map(|it| it.as_of);
+        let payment = self.row.deciding_as_of();
         let current = if self.is_current() { payment } else { None };
         let follows = derived
             .summary
@@ -329,7 +327,7 @@ impl MergedLoan {
         }
 
         for as_of in cancelled {
-            if self.row.payment().is_some_and(|it| it.as_of == as_of) {
+            if self.row.deciding_as_of() == Some(as_of) {
                 self.row.flagged_as_of = Some(as_of);
             }
             if let Some(dated) = self.row.state_at_mut(as_of) {

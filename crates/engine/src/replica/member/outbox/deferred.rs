@@ -205,8 +205,7 @@ fn append(write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
 
 /// Whether a deferred close is for the reported loan, and not for a co-borrower's entry with its number.
 fn closes(item: &QueuedUpdate, loan: &LoanRow) -> bool {
-    let is_named = |tag| loan.identifiers.iter().any(|it| it.tags.contains(tag));
-    loan.identifiers.is_empty() || item.tags.iter().all(is_named)
+    loan.identifiers.is_empty() || item.tags.iter().all(|tag| loan.has_tag(tag))
 }
 
 /// Moves the deferred items to the outbox, in order.
@@ -312,8 +311,7 @@ impl QueuedItem {
                 // The end of an unshared loan restores no entry, so a retraction before it still applies.
                 let state = row.counted();
                 if state.granted_at.is_some() || state.end.is_none() {
-                    loan.former
-                        .retain(|tag| row.identifiers.iter().all(|it| !it.tags.contains(tag)));
+                    loan.former.retain(|tag| !row.has_tag(tag));
                 }
             }
             _ => {}

@@ -2,9 +2,10 @@
 
 use interlock_record::{Span, Time};
 
-use super::{MAX_TRIMMED_PER_STEP, purge};
+use super::MAX_TRIMMED_PER_STEP;
 use crate::ledger::rows::{JournalFloorRow, JournalRow, StoredRow as _};
 use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key};
+use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
 /// The pause between two runs. Each ends with a purge, which is too expensive for every tick.
@@ -77,7 +78,9 @@ impl JournalTrim {
         if run.is_scanned && run.expired <= floor.through {
             self.run = None;
             let prefixes = covering_prefixes(floor.purged + 1, floor.through);
-            purge(prefixes.map(|prefix| (Column::Journal, prefix)), work);
+            for prefix in prefixes {
+                purge(Column::Journal, &prefix, work);
+            }
             floor.purged = floor.through;
         }
 

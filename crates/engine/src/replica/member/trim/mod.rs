@@ -9,7 +9,7 @@ mod requests;
 mod subjects;
 mod sweep;
 
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::LedgerError;
 use crate::local::RetentionSettings;
 use crate::replica::publish::Publisher;
 use crate::replica::replication::accept::Feeds;
@@ -56,9 +56,4 @@ pub(crate) fn remove_leftovers(
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
     Leftovers { feeds, publisher }.after_erasure(work)
-}
-
-/// Has the old versions of all rows whose keys begin with these prefixes purged from the disk.
-fn purge(prefixes: impl IntoIterator<Item = (Column, Vec<u8>)>, work: &mut Work<'_>) {
-    work.destruction.rows.extend(prefixes);
 }

@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use interlock_record::{Span, Statement, SubjectTag, Time};
 use interlock_rules::evidence::{PositionedStatement, assemble, orphans};
 use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
-use interlock_types::audit::AuditHeadRow;
 
 use super::sweep::{Page, Sweep};
 use crate::ledger::rows::{LocalRow, StatementRow, StoredRow as _, SweepRow};
@@ -58,8 +57,7 @@ impl Leftovers<'_> {
     pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         let erased = std::mem::take(&mut work.erased);
         for ErasedStatement { subject, salt } in &erased {
-            let local = work.draft.row::<LocalRow>(subject.as_bytes())?;
-            if local.is_some_and(|it| !it.cases.is_empty()) {
+            if !work.local(*subject)?.cases.is_empty() {
                 // The row's old versions may have the digest of the erased flag's case.
                 purge(Column::Local, subject.as_bytes(), work);
             }
@@ -71,9 +69,7 @@ impl Leftovers<'_> {
                 keep_statements(subject, None, &self.feeds.charters, work)?;
             }
             remove_orphans(subject, work)?;
-            if let Some(local) = work.draft.row::<LocalRow>(subject.as_bytes())? {
-                self.remove_cases(subject, &local, work)?;
-            }
+            self.remove_cases(subject, &work.local(subject)?, work)?;
         }
         Ok(())
     }
@@ -92,10 +88,8 @@ impl Leftovers<'_> {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         if page.is_first {
-            let head = work.draft.row::<AuditHeadRow>(MetaKey::AuditHead.bytes())?;
-            let next_action = head.unwrap_or_default().number + 1;
             progress.oldest_action =
-                std::mem::replace(&mut progress.oldest_action_so_far, next_action);
+                std::mem::replace(&mut progress.oldest_action_so_far, work.next_audit()?);
         }
 
         for (key, value) in &page.rows {
@@ -122,8 +116,7 @@ impl Leftovers<'_> {
                     }
                 }
                 _ => {
-                    let local = work.draft.row::<LocalRow>(tag)?;
-                    if local.is_none_or(|local| local.simulated_flags.is_empty()) {
+                    if work.local(subject)?.simulated_flags.is_empty() {
                         work.draft.remove(Column::Simulated, key.clone());
                     }
                 }
@@ -304,20 +297,14 @@ fn edit_local(
     work: &mut Work<'_>,
     edit: impl FnOnce(&mut LocalRow),
 ) -> Result<(), LedgerError> {
-    let key = subject.0.to_vec();
-    let Some(before) = work.draft.row::<LocalRow>(&key)? else {
+    let Some(before) = work.draft.row::<LocalRow>(&subject.0)? else {
         return Ok(());
     };
     let mut local = before.clone();
     edit(&mut local);
-    if local == before {
-        return Ok(());
+    if local != before {
+        work.store_local(subject, &local);
+        work.touched.insert(subject);
     }
-    if local == LocalRow::default() {
-        work.draft.remove(Column::Local, key);
-    } else {
-        work.draft.put(key, &local);
-    }
-    work.touched.insert(subject);
     Ok(())
 }

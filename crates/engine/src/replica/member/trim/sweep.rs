@@ -5,9 +5,9 @@
 
 use interlock_record::Span;
 
-use super::purge;
 use crate::ledger::rows::SweepRow;
 use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, Row};
+use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
 /// How many sweeps start in one retention period.
@@ -89,7 +89,9 @@ impl Sweep {
         progress.column = next.map_or_default(|column| column.name().to_owned());
         work.draft.put(key, &progress);
         if next.is_none() {
-            purge(self.purged.iter().map(|column| (*column, Vec::new())), work);
+            for column in self.purged {
+                purge(*column, &[], work);
+            }
         }
         Ok(true)
     }

@@ -9,11 +9,11 @@ use prost::Message as _;
 use super::{Outcome, WriteExecutor};
 use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, QueuedUpdate, QueuedWrite};
 use crate::ledger::{Column, LedgerError, loan_key};
-use crate::local::{Actor, AuditEntry, append_audit};
+use crate::local::Actor;
 use crate::replica::member::loans::{bar_loan, keep_upheld, note_entry_erasure};
 use crate::replica::member::outbox::deferred::defer;
 use crate::replica::member::outbox::enqueue;
-use crate::replica::publish::{reader, withdrawal};
+use crate::replica::publish::withdrawal;
 use crate::replica::step::idempotency::{PriorRequest, remember};
 use crate::replica::step::interface::{
     IdempotencyKey, NoEffect, Published, Repeated, SaltedDraft, StatementOutcome, WriteOutcome,
@@ -43,7 +43,14 @@ impl WriteExecutor<'_, '_> {
             // A person is accountable for each borrower. Other callers get one entry for the call.
             let audit_scope = author.person.is_some().then_some(&item.subject);
             if write.is_audited && !item.detail.is_empty() && audited.insert(audit_scope) {
-                self.audit_counter_item(write, item, author)?;
+                // The entry of an erasure does not name the borrower.
+                let subject = if write.act == CounterWrite::ERASE {
+                    None
+                } else {
+                    SubjectTag::from_slice(&item.subject)
+                };
+                self.work
+                    .append_audit(author, &write.act, subject, item.detail.clone().into())?;
             }
         }
         if let Some(import) = &mut self.work.import {
@@ -55,11 +62,11 @@ impl WriteExecutor<'_, '_> {
             .iter()
             .map(|item| item_outcome(write, item))
             .unzip();
-        let unknown = request.as_ref().map_or_default(|it| it.unknown.clone());
+
         let published = Published {
             statements,
             outcomes,
-            unknown,
+            unknown: request.as_ref().map_or_default(|it| it.unknown.clone()),
             time: now,
             sequence: 0,
             repeated: Repeated::No,
@@ -96,32 +103,10 @@ impl WriteExecutor<'_, '_> {
         self.note_in_loan(write, item)
     }
 
-    /// Appends an item's audit entry. That of an erasure does not name the borrower.
-    fn audit_counter_item(
-        &mut self,
-        write: &CounterWrite,
-        item: &CounterWriteItem,
-        author: &Actor,
-    ) -> Result<(), LedgerError> {
-        let subject = if write.act == CounterWrite::ERASE {
-            None
-        } else {
-            SubjectTag::from_slice(&item.subject)
-        };
-        let entry = AuditEntry {
-            person: author,
-            act: &write.act,
-            subject,
-            detail: item.detail.clone().into(),
-        };
-        append_audit(&mut self.work.draft, self.work.now, entry)?;
-        Ok(())
-    }
-
     /// Withdraws the flags of a loan that turns out not to be the borrower's, and the feed's copies
     /// of erased entries.
     fn withdraw_from_feed(&mut self, write: &CounterWrite) -> Outcome<()> {
-        let mut statements = reader(self.feeds, self.work).disowned_at_counter(write)?;
+        let mut statements = self.reader().disowned_at_counter(write)?;
         let copies = write.items.iter().flat_map(|it| &it.feed_copies);
         let copies = copies.filter_map(|id| StatementId::from_slice(id));
         // Only a withdrawal as an error also removes an activity from the borrower's history.
@@ -204,13 +189,11 @@ impl WriteExecutor<'_, '_> {
             keep_upheld(number, tag, ground, self.work);
         }
 
-        let row = reader(self.feeds, self.work).loan_row(number)?;
+        let row = self.reader().loan_row(number)?;
         let now = Some(self.work.now.micros());
-        if let Some(mut row) = row.filter(|row| {
-            row.identifiers
-                .iter()
-                .any(|it| it.tags.contains(&item.subject))
-        }) {
+        if let Some(mut row) = row
+            && row.has_tag(&item.subject)
+        {
             row.upheld_at = row.upheld_at.max(write.upholds_until.and(now));
             if write.closes
                 && let Some(counted) = &mut row.counted

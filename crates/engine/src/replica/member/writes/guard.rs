@@ -13,8 +13,8 @@ use interlock_types::effects::ImportKind;
 
 use super::WriteExecutor;
 use super::trial::TrialWrite;
+use crate::ledger::LedgerError;
 use crate::ledger::rows::{CustomerRow, ImportRow};
-use crate::ledger::{LedgerError, customer_key};
 use crate::local::{
     ActKind, ActTarget, IdentifierTags, LEAST_GUARDED, LocalSettings, ManualAction, Profile,
     RegistrationKind,
@@ -24,7 +24,7 @@ use crate::replica::evidence::index::{
 };
 use crate::replica::evidence::known::{EvidenceReader, KnownFlag};
 use crate::replica::member::acts;
-use crate::replica::publish::{reader, with_copies};
+use crate::replica::publish::with_copies;
 use crate::replica::step::interface::{
     Action, CustomerDraft, CustomersChange, LoanCaveat, LoanOutcome, StatementOutcome, Write,
     WriteOutcome,
@@ -52,13 +52,12 @@ impl WriteExecutor<'_, '_> {
             .from(now)
             .chain(own.as_ref().from(now))
             .collect();
-        let work = &*self.work;
-        let settings = &self.decisions.settings;
+
         let guard = Guard {
-            reader: reader(self.feeds, work),
+            reader: self.reader(),
             policies,
-            settings,
-            work,
+            settings: &self.decisions.settings,
+            work: self.work,
         };
 
         Ok(match (write, &trial.result) {
@@ -101,7 +100,7 @@ impl WriteExecutor<'_, '_> {
             }
             // Activity supports REDUCE_LIMIT at most.
             (Write::StartImport(file), _) => file.kind() == ImportKind::Activity,
-            (Write::UndoImport(id), _) => ImportRow::find(&work.draft, *id)?
+            (Write::UndoImport(id), _) => ImportRow::find(&self.work.draft, *id)?
                 .is_none_or(|it| !it.can_undo() || it.file.kind() == ImportKind::Activity),
             // These answer what a colleague or the policy has proposed, or only close an import.
             (
@@ -217,10 +216,9 @@ impl Guard<'_> {
         customer: &CustomerDraft,
         kind: RegistrationKind,
     ) -> Result<bool, LedgerError> {
-        let key = customer_key(&customer.reference);
-        let stored = self.work.draft.row::<CustomerRow>(&key)?;
+        let stored = self.work.customer(&customer.reference)?;
         let new = customer.row_after(stored.as_ref(), kind, self.settings);
-        let identifiers = new.identifier_tags(new.epoch);
+        let identifiers = new.as_registered();
         if let Some(old) = stored {
             let is_same = (&old.group, &old.tags, &old.identifiers)
                 == (&new.group, &new.tags, &new.identifiers);
@@ -377,7 +375,7 @@ impl Guard<'_> {
 /// documents, or all identifiers if they have none. The node cannot tell who has a loan that is yet to be
 /// reported. A tag without a type may be a document too.
 fn keeps_identity(customer: &CustomerRow, other: &CustomerRow) -> bool {
-    let identifiers = customer.identifier_tags(customer.epoch);
+    let identifiers = customer.as_registered();
     let has_document = identifiers.iter().any(IdentifierTags::is_document);
     let mut flagged = identifiers
         .iter()

@@ -9,10 +9,7 @@ use interlock_types::effects::{EffectRow, ImportFile, ImportKind, MeasureChangeR
 use super::{Outcome, WriteExecutor};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{EffectLimit, ImportRow, ImportState, PendingChangeRow};
-use crate::local::{
-    ActionError, Actor, AuditDetail, AuditEntry, MAX_PENDING_APPROVALS, append_audit,
-};
-use crate::replica::member::acts::{audit_after, read_audit};
+use crate::local::{ActionError, Actor, AuditDetail, MAX_PENDING_APPROVALS};
 use crate::replica::step::interface::{
     IdempotencyKey, LoanResult, Repeated, StatementOutcome, Write, WriteOutcome,
 };
@@ -51,7 +48,7 @@ impl WriteExecutor<'_, '_> {
         }
 
         // An import's id is the number of its audit entry, which is appended below.
-        let id = audit_after(&self.work.draft)?;
+        let id = self.work.next_audit()?;
         let ImportFile {
             name,
             items,
@@ -73,16 +70,7 @@ impl WriteExecutor<'_, '_> {
                 ..AuditFacts::default()
             },
         };
-        append_audit(
-            &mut self.work.draft,
-            now,
-            AuditEntry {
-                person: author,
-                act: "IMPORT",
-                subject: None,
-                detail,
-            },
-        )?;
+        self.work.append_audit(author, "IMPORT", None, detail)?;
 
         let import = ImportRow {
             id,
@@ -192,15 +180,14 @@ impl WriteExecutor<'_, '_> {
         let total = import.effect_with(effect.map_or(&[], |it| &it.measures));
         if import.limit.as_ref().is_some_and(|it| !it.covers(&total)) {
             // The request repeats the reason that was given at the start.
-            let owner =
-                Actor::of_entry(read_audit(&self.work.draft, import.id)?.unwrap_or_default());
+            let owner = self.work.author_of(import.id)?;
             let request = self.hold_import(import.clone(), total, &owner)?;
             return Ok(request.and_then(|id| Err(ActionError::Pending(id))));
         }
 
         let answer = import
             .answer
-            .map_or(Ok(None), |it| read_audit(&self.work.draft, it))?;
+            .map_or(Ok(None), |it| self.work.read_audit(it))?;
         let context = AuditFacts {
             approval: import.approval,
             approved_by: answer.map(|it| it.person.unwrap_or(it.by)),

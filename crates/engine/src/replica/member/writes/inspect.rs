@@ -3,17 +3,16 @@
 use std::collections::BTreeSet;
 
 use interlock_record::{Flag, Reason, Statement, SubjectTag};
-use interlock_types::audit::AuditFacts;
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 use super::WriteExecutor;
-use crate::ledger::rows::{CustomerRow, LoanRow, PackedLoanRow};
-use crate::ledger::{LedgerError, customer_key, loan_key};
+use crate::ledger::rows::{LoanRow, PackedLoanRow};
+use crate::ledger::{LedgerError, loan_key};
 use crate::local::AuditDetail;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::member::outbox::counter_disputes;
-use crate::replica::publish::{audit_name, reader, recall_detail, with_copies};
+use crate::replica::publish::{audit_name, recall_detail, with_copies};
 use crate::replica::step::interface::{Action, CustomersChange, Write};
 
 /// The length of the day on which summer time ends.
@@ -72,38 +71,30 @@ impl WriteExecutor<'_, '_> {
         &self,
         change: &Write,
     ) -> Result<(Option<SubjectTag>, AuditDetail), LedgerError> {
+        let name = change.name();
         let (text, import) = match change {
-            Write::AdmitImport(id) | Write::UndoImport(id) => {
-                (format!("{} {id}", change.name()), Some(*id))
-            }
-            Write::Statements { drafts, .. } if change.name() == "RECALL" => {
-                let detail = recall_detail(drafts, reader(self.feeds, self.work))?;
+            Write::AdmitImport(id) | Write::UndoImport(id) => (format!("{name} {id}"), Some(*id)),
+            Write::Statements { drafts, .. } if name == "RECALL" => {
+                let detail = recall_detail(drafts, self.reader())?;
                 (format!("RECALL {detail}"), None)
             }
-            _ => (change.name(), None),
+            _ => (name.clone(), None),
         };
         // The audit log is permanent, so it never names a borrower who is erased. A recall names nobody.
-        let subject = match change.name().as_str() {
+        let subject = match name.as_str() {
             "ERASE" | "RECALL" => None,
             _ => self.subjects(change)?.first().copied(),
         };
-        Ok((
-            subject,
-            AuditDetail {
-                text,
-                facts: AuditFacts {
-                    import,
-                    requested: change.name(),
-                    ..AuditFacts::default()
-                },
-            },
-        ))
+        let mut detail = AuditDetail::from(text);
+        detail.facts.import = import;
+        detail.facts.requested = name;
+        Ok((subject, detail))
     }
 
     /// A digest of what a change would overwrite regardless of its date. If that differs at the time of
     /// the approval, the change would undo a later write that its requester never saw.
     pub(super) fn basis(&self, change: &Write) -> Result<Vec<u8>, LedgerError> {
-        let reader = reader(self.feeds, self.work);
+        let reader = self.reader();
         let mut hash = Sha256::new();
         let mut references = Vec::new();
 
@@ -187,11 +178,7 @@ impl WriteExecutor<'_, '_> {
         }
 
         for reference in references {
-            let row = self
-                .work
-                .draft
-                .row::<CustomerRow>(&customer_key(reference))?
-                .unwrap_or_default();
+            let row = self.work.customer(reference)?.unwrap_or_default();
             hash.update([row.group.as_bytes(), &[0], &row.tags.concat()].concat());
         }
         Ok(hash.finalize().to_vec())
@@ -202,8 +189,7 @@ impl WriteExecutor<'_, '_> {
         let draft = &self.work.draft;
         let mut tags = Vec::new();
         let registered = |reference: &str| {
-            let row = draft.row::<CustomerRow>(&customer_key(reference))?;
-            Ok::<_, LedgerError>(row.and_then(|it| it.preferred()))
+            Ok::<_, LedgerError>(self.work.customer(reference)?.and_then(|it| it.preferred()))
         };
 
         match change {

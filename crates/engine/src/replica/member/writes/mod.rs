@@ -28,13 +28,14 @@ use self::undo::UndoProgress;
 use self::waiting::WaitingPass;
 use crate::ledger::LedgerError;
 use crate::ledger::rows::RequestRow;
-use crate::local::{ActionError, AuditEntry, append_audit};
+use crate::local::ActionError;
 use crate::replica::decide::Decisions;
+use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::evidence::voided::is_request_voided;
 use crate::replica::member::acts::{self, ApprovalExpiry};
 use crate::replica::member::placeholders::remove_placeholders;
-use crate::replica::publish::Publisher;
 use crate::replica::publish::returned::ReturnedRecords;
+use crate::replica::publish::{Publisher, reader};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
@@ -244,13 +245,8 @@ impl WriteExecutor<'_, '_> {
         self.work.draft.audit_context = context;
         let result = self.apply_for_import(write, &author, key, Some(effect))?;
         if let (Ok(_), Some((subject, detail))) = (&result, exception) {
-            let entry = AuditEntry {
-                person: &author,
-                act: "APPROVAL_BYPASSED",
-                subject,
-                detail,
-            };
-            append_audit(&mut self.work.draft, self.work.now, entry)?;
+            self.work
+                .append_audit(&author, "APPROVAL_BYPASSED", subject, detail)?;
         }
         self.work.draft.audit_context = AuditFacts::default();
 
@@ -258,6 +254,16 @@ impl WriteExecutor<'_, '_> {
             self.limit_import(import, limit)?;
         }
         Ok(result)
+    }
+
+    fn reader(&self) -> EvidenceReader<'_> {
+        reader(self.feeds, self.work)
+    }
+
+    fn can_sign(&self) -> bool {
+        self.publisher
+            .not_signing(self.feeds, self.work.now)
+            .is_none()
     }
 
     /// Completes the step's earlier writes, so that the next one is judged by their result.

@@ -1,7 +1,6 @@
 //! The life of a change that waits for a second person.
 
 use interlock_record::{Digest, Measure, Statement, Time};
-use interlock_types::audit::AuditFacts;
 use interlock_types::effects::EffectRow;
 
 use super::trial::TrialWrite;
@@ -9,10 +8,10 @@ use super::{BACK_OFF, Outcome, WriteExecutor};
 use crate::ledger::rows::{ChangeRow, PendingChangeRow, RequestRow};
 use crate::ledger::{Column, LedgerError};
 use crate::local::{
-    APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, AuditEntry, DISPUTE_TIMEOUT,
-    MAX_PENDING_APPROVALS, append_audit,
+    APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS,
+    tag_bytes,
 };
-use crate::replica::member::acts::{self, audit_answer, read_audit, remember_unapproved};
+use crate::replica::member::acts::{self, audit_answer, remember_unapproved};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::idempotency::PriorRequest;
 use crate::replica::step::interface::{
@@ -114,7 +113,7 @@ impl WriteExecutor<'_, '_> {
             .iter()
             .filter(|it| request.is_none() && it.change == stored)
         {
-            if row.basis == basis && self.requester(row)?.person == author.person {
+            if row.basis == basis && self.work.author_of(row.id)?.person == author.person {
                 return Ok(ActionError::Pending(row.id));
             }
         }
@@ -122,17 +121,12 @@ impl WriteExecutor<'_, '_> {
             return Ok(ActionError::TooManyPending);
         }
 
-        let id = acts::audit_after(&self.work.draft)?;
+        let id = self.work.next_audit()?;
         let (subject, mut detail) = self.describe(change)?;
         detail.facts.approval = Some(id);
         detail.facts.effect = Some(effect);
-        let entry = AuditEntry {
-            person: author,
-            act: "APPROVAL_REQUESTED",
-            subject,
-            detail,
-        };
-        append_audit(&mut self.work.draft, now, entry)?;
+        self.work
+            .append_audit(author, "APPROVAL_REQUESTED", subject, detail)?;
 
         // With a key, a change whose signature was lost is not signed twice.
         let request = request
@@ -156,11 +150,7 @@ impl WriteExecutor<'_, '_> {
             granted: None,
             request_key: request.stored_key().to_owned(),
             request_digest: request.digest.0.to_vec(),
-            tags: self
-                .subjects(change)?
-                .iter()
-                .map(|tag| tag.0.to_vec())
-                .collect(),
+            tags: tag_bytes(&self.subjects(change)?),
         };
 
         self.work.draft.put(PendingChangeRow::key(id), &row);
@@ -212,7 +202,7 @@ impl WriteExecutor<'_, '_> {
     ) -> Outcome<u64> {
         if let Err(refused) = acts::check_approver(
             row.id,
-            &self.requester(row)?,
+            &self.work.author_of(row.id)?,
             (person, token),
             self.decisions,
         ) {
@@ -238,7 +228,7 @@ impl WriteExecutor<'_, '_> {
         };
 
         if token.is_none() {
-            let subject = read_audit(&self.work.draft, audit)?.and_then(|it| it.subject());
+            let subject = self.work.read_audit(audit)?.and_then(|it| it.subject());
             acts::audit_bypass(person, subject, audit, self.work)?;
         }
         Ok(result.map(|()| audit))
@@ -261,11 +251,7 @@ impl WriteExecutor<'_, '_> {
                 next = next.min(Time::from_micros(row.due_at).unwrap_or(next));
             } else if !row.is_dispute && row.granted.is_none() {
                 self.close(&row, "APPROVAL_EXPIRED", &node)?;
-            } else if self
-                .publisher
-                .not_signing(self.feeds, self.work.now)
-                .is_some()
-            {
+            } else if !self.can_sign() {
                 next = horizon;
             } else if may_sign {
                 let act = if row.granted.is_some() {
@@ -296,7 +282,7 @@ impl WriteExecutor<'_, '_> {
 
     /// Applies a pending change in its requester's name.
     fn apply_pending(&mut self, row: &PendingChangeRow) -> Outcome<()> {
-        let requester = self.requester(row)?;
+        let requester = self.work.author_of(row.id)?;
         let request = request_of(row);
         let stored = self
             .work
@@ -335,12 +321,10 @@ impl WriteExecutor<'_, '_> {
         self.link_request(row.id, &change, &trial)?;
         let is_recall = change.name() == "RECALL";
         // The context is set here too, because a dispute that has timed out has no approval that would set it.
-        let outer = self.work.draft.audit_context.clone();
-        self.work.draft.audit_context = AuditFacts {
-            approval: Some(row.id),
-            effect: outer.effect.clone().or(Some(trial.count.effect.people)),
-            ..outer.clone()
-        };
+        let context = &mut self.work.draft.audit_context;
+        let outer = context.clone();
+        context.approval = Some(row.id);
+        context.effect.get_or_insert(trial.count.effect.people);
 
         // With this row, the write would count as a retry. It is stored again if the write fails.
         self.work
@@ -357,12 +341,6 @@ impl WriteExecutor<'_, '_> {
             Err(_) => remember_unapproved(&request, row.id, false, self.work),
         }
         Ok(result.map(drop))
-    }
-
-    fn requester(&self, row: &PendingChangeRow) -> Result<Actor, LedgerError> {
-        Ok(Actor::of_entry(
-            read_audit(&self.work.draft, row.id)?.unwrap_or_default(),
-        ))
     }
 
     /// Closes a request so that a retry finds it rejected.

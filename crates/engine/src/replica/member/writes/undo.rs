@@ -1,7 +1,6 @@
 //! Undoes imports, one page in each tick. Each pass finds what is left, so a restart loses nothing.
 
 use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause, statement_id};
-use interlock_types::audit::AuditFacts;
 use interlock_types::effects::ImportKind;
 
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
@@ -9,12 +8,12 @@ use crate::ledger::rows::{ImportRow, ImportState, LoanRow, QueuedWrite, StoredRo
 use crate::ledger::{
     Column, LOANS, Ledger as _, LedgerError, end_of_prefix, number_key, number_of_key,
 };
-use crate::local::{ActionError, Actor, AuditDetail, AuditEntry, append_audit};
+use crate::local::{ActionError, Actor, AuditDetail};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::outbox::deferred::defer_undo;
 use crate::replica::member::outbox::{acknowledge, enqueue};
 use crate::replica::publish::import_claims::UndoScope;
-use crate::replica::publish::{reader, withdrawal};
+use crate::replica::publish::withdrawal;
 use crate::replica::step::heads::record_at;
 use crate::replica::step::interface::{
     LoanBatch, LoanReport, LoanResult, SaltedDraft, Write, WriteOutcome,
@@ -171,21 +170,12 @@ impl WriteExecutor<'_, '_> {
                 "cannot be undone, because a trustee cannot raise the withdrawn flags again"
             }
             Some(import) if import.can_undo() => {
-                let facts = AuditFacts {
-                    import: Some(id),
-                    ..AuditFacts::default()
-                };
-                let detail = AuditDetail {
-                    text: format!("import {id}, {:?}", import.file.name),
-                    facts,
-                };
-                let entry = AuditEntry {
-                    person: author,
-                    act: "IMPORT_UNDONE",
-                    subject: None,
-                    detail,
-                };
-                let undo = Some(append_audit(&mut self.work.draft, self.work.now, entry)?);
+                let mut detail = AuditDetail::from(format!("import {id}, {:?}", import.file.name));
+                detail.facts.import = Some(id);
+                let undo = Some(
+                    self.work
+                        .append_audit(author, "IMPORT_UNDONE", None, detail)?,
+                );
 
                 self.store_import(&ImportRow {
                     state: ImportState::Undoing.into(),
@@ -229,7 +219,7 @@ impl WriteExecutor<'_, '_> {
         let now = self.work.now;
         let paused_at = self.timers.undo.paused_at;
         let is_paused = paused_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now));
-        if is_paused || self.publisher.not_signing(self.feeds, now).is_some() {
+        if is_paused || !self.can_sign() {
             return Ok(());
         }
 
@@ -255,7 +245,7 @@ impl WriteExecutor<'_, '_> {
         };
 
         self.catch_up()?;
-        let mut page = reader(self.feeds, self.work).undo_page(&import, &from)?;
+        let mut page = self.reader().undo_page(&import, &from)?;
         let next = page.next.take();
         let has_left_some = !self.undo(import.id, page)? || has_left_some;
         if let Some(from) = next {

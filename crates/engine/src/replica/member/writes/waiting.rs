@@ -8,7 +8,6 @@ use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
 use crate::local::Actor;
 use crate::replica::evidence::known::{DelayedReport, LATE_RECALLS};
 use crate::replica::member::loans::{LossRecovery, WaitingQueue};
-use crate::replica::publish::reader;
 use crate::replica::step::interface::{LoanBatch, SaltedDraft, Write, WriteOutcome};
 
 /// The progress through one queue. The queue itself is in the ledger, so a restart loses nothing.
@@ -44,7 +43,7 @@ impl WriteExecutor<'_, '_> {
             if self.timers.waiting[queue as usize].is_due(now)
                 && queue.has_room(self.feeds, now)
                 && !self.decisions.settings.simulates(Reason::Overdue)
-                && self.publisher.not_signing(self.feeds, now).is_none()
+                && self.can_sign()
             {
                 let pass = self.sign_page(queue)?;
                 let has_more = !pass.from.is_empty();
@@ -91,11 +90,10 @@ impl WriteExecutor<'_, '_> {
             .work
             .draft
             .get(Column::Recalls, &task[LATE_RECALLS.len()..])?
-            && let Some((at, recall)) = reader(self.feeds, self.work).valid_recall(&bytes)?
+            && let Some((at, recall)) = self.reader().valid_recall(&bytes)?
             && at.feed == self.feeds.own.number
         {
-            let (withdrawals, next) =
-                reader(self.feeds, self.work).late_withdrawals(&recall, at.time, &from)?;
+            let (withdrawals, next) = self.reader().late_withdrawals(&recall, at.time, &from)?;
             if !withdrawals.is_empty() && !self.sign_withdrawals(withdrawals)? {
                 self.timers.recall_failed_at = Some(self.work.now);
                 return Ok(true);

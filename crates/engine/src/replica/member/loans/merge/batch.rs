@@ -11,7 +11,7 @@ use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanR
 
 impl MergedLoan {
     /// Merges the reports with these indexes, and returns the accepted ones. The others get a caveat in `outcomes`.
-    pub(in crate::replica::member::loans) fn merge_all(
+    pub(crate) fn merge_all(
         &mut self,
         indexes: &[usize],
         (reports, outcomes): (&mut [Cow<'_, LoanReport>], &mut [LoanOutcome]),

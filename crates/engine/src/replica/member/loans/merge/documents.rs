@@ -9,9 +9,7 @@ use crate::replica::step::interface::{LoanCaveat, LoanReport};
 
 impl MergedLoan {
     /// The borrower's documents that reports have named.
-    pub(in crate::replica::member::loans) fn documents(
-        &self,
-    ) -> impl Iterator<Item = &IdentifierTags> {
+    pub(crate) fn documents(&self) -> impl Iterator<Item = &IdentifierTags> {
         self.borrower
             .iter()
             .filter(|it| self.named_at(it).is_some())
@@ -19,7 +17,7 @@ impl MergedLoan {
 
     /// Whether the batch has given the borrower's tags under the current pepper. If the loan has
     /// documents, it must have named one.
-    pub(in crate::replica::member::loans) fn has_current_tags(&self) -> bool {
+    pub(crate) fn has_current_tags(&self) -> bool {
         !self.changes.reported.is_empty()
             && (self.row.documents.is_empty() || !self.changes.named.is_empty())
     }

@@ -8,7 +8,7 @@ use crate::ledger::rows::{DatedState, GrantRow, ImportMark, ImportRow, LoanRow};
 
 impl MergedLoan {
     /// Whether a report repeats an imported state.
-    pub(in crate::replica::member::loans) fn confirms_import(&self) -> bool {
+    pub(crate) fn confirms_import(&self) -> bool {
         self.changes
             .reported
             .iter()
@@ -17,7 +17,7 @@ impl MergedLoan {
     }
 
     /// Notes that an import has repeated the reported states without changing the loan.
-    pub(in crate::replica::member::loans) fn mark_repeated(&mut self, import: u64) {
+    pub(crate) fn mark_repeated(&mut self, import: u64) {
         for dated in self
             .row
             .history
@@ -34,7 +34,7 @@ impl MergedLoan {
 
     /// Notes whether the reported states, and their documents, came from an import or a back-fill.
     /// A reported state loses its import mark unless `import` is among those that the mark names.
-    pub(in crate::replica::member::loans) fn mark_states(&mut self, import: Option<u64>) {
+    pub(crate) fn mark_states(&mut self, import: Option<u64>) {
         let row = &mut self.row;
         let stored = &self.stored;
         for dated in row
@@ -83,7 +83,7 @@ impl MergedLoan {
     }
 
     /// Notes a cure or withdrawal that was derived from the reported states.
-    pub(in crate::replica::member::loans) fn mark_end(&mut self, id: StatementId) {
+    pub(crate) fn mark_end(&mut self, id: StatementId) {
         let reported = self
             .row
             .history
@@ -95,7 +95,7 @@ impl MergedLoan {
     }
 
     /// Whether an undone state had led to this cure or withdrawal.
-    pub(in crate::replica::member::loans) fn is_undone_end(&self, id: StatementId) -> bool {
+    pub(crate) fn is_undone_end(&self, id: StatementId) -> bool {
         let mut marks = self
             .undone
             .states
@@ -105,18 +105,14 @@ impl MergedLoan {
     }
 
     /// Whether an undo has brought back an earlier state as the one that decides the flag.
-    pub(in crate::replica::member::loans) fn is_restored(&self) -> bool {
+    pub(crate) fn is_restored(&self) -> bool {
         !self.undone.states.is_empty()
             && (self.row.latest != self.stored.latest
                 || self.row.payment() != self.stored.payment())
     }
 
     /// Removes an import's states, and what the row had taken from them.
-    pub(in crate::replica::member::loans) fn undo(
-        &mut self,
-        import: &ImportRow,
-        states: &[i64],
-    ) -> UndoneImport {
+    pub(crate) fn undo(&mut self, import: &ImportRow, states: &[i64]) -> UndoneImport {
         let mut undone: Vec<_> = self
             .row
             .history

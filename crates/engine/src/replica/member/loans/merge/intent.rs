@@ -140,12 +140,7 @@ impl MergedLoan {
 
     /// Remembers the last state before `as_of`, which is about to be dropped.
     pub(super) fn note_dropped(&mut self, as_of: i64) {
-        let last = self
-            .row
-            .history
-            .iter()
-            .map(|it| it.state.as_of)
-            .rfind(|it| *it < as_of);
+        let last = self.row.states().map(|it| it.as_of).rfind(|it| *it < as_of);
         self.row.last_dropped = self.row.last_dropped.max(last).or(Some(i64::MIN));
     }
 

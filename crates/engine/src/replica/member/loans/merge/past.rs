@@ -33,10 +33,22 @@ impl MergedLoan {
             self.check_backfill(report, past)?;
         }
         if self.is_void(report, past) {
-            return match self.row.voided_at.map(|at| LoanCaveat::Voided(time(at))) {
-                Some(why) if self.is_backfill => Err(why),
-                why => Ok(dropped(report, why)),
+            let why = self.row.voided_at.map(|at| LoanCaveat::Voided(time(at)));
+            if self.is_backfill
+                && let Some(why) = why
+            {
+                return Err(why);
+            }
+            // A late report does not join the history. If it reports arrears, the outcome says why.
+            let caveat = if report.state.status().is_in_arrears() {
+                why
+            } else {
+                None
             };
+            return Ok(Merged {
+                caveat,
+                ..Merged::past(LoanResult::Superseded)
+            });
         }
 
         let row_before = self.row.clone();
@@ -50,8 +62,15 @@ impl MergedLoan {
             (true, true) => LoanResult::Unchanged,
             (true, false) => LoanResult::Stored,
         };
+        // Warn if the report leaves a later flag, or a document that it omits.
+        let caveat = if past.is_error && result != LoanResult::Superseded {
+            let later = past.latest_as_of.filter(|it| *it > report.state.as_of);
+            later.map(|it| LoanCaveat::LaterFlagStands(time(it)))
+        } else {
+            self.kept_document(report)
+        };
         Ok(Merged {
-            caveat: self.past_caveat(report, past, result),
+            caveat,
             ..Merged::past(result)
         })
     }
@@ -101,7 +120,7 @@ impl MergedLoan {
         let as_of = report.state.as_of;
         let known = self.row.state_at(as_of);
         // A sale says nothing about arrears, so the report before it still decides.
-        let deciding_as_of = self.row.payment().map(|state| state.as_of);
+        let deciding_as_of = self.row.deciding_as_of();
         let covering_flag_at = self.row.dated_payment().and_then(|state| state.covered_by);
 
         let is_newer = as_of > latest_as_of;
@@ -155,21 +174,6 @@ impl MergedLoan {
                 correction: past.replaces_state,
                 ..report.clone()
             });
-        }
-    }
-
-    /// The warning that a merged past report leaves a later flag, or a document that it omits.
-    fn past_caveat(
-        &self,
-        report: &LoanReport,
-        past: PastReport,
-        result: LoanResult,
-    ) -> Option<LoanCaveat> {
-        if past.is_error && result != LoanResult::Superseded {
-            let later = past.latest_as_of.filter(|it| *it > report.state.as_of);
-            later.map(|it| LoanCaveat::LaterFlagStands(time(it)))
-        } else {
-            self.kept_document(report)
         }
     }
 
@@ -260,15 +264,5 @@ const fn conflict(report: &LoanReport) -> LoanCaveat {
         LoanCaveat::AlreadyCorrected
     } else {
         LoanCaveat::Conflict
-    }
-}
-
-/// A late report that does not join the history. If it reports arrears, the outcome says why.
-fn dropped(report: &LoanReport, why: Option<LoanCaveat>) -> Merged {
-    let is_in_arrears = report.state.status().is_in_arrears();
-    let caveat = if is_in_arrears { why } else { None };
-    Merged {
-        caveat,
-        ..Merged::past(LoanResult::Superseded)
     }
 }

@@ -5,6 +5,7 @@ use interlock_types::loans::LoanStatus;
 
 use super::{MergedLoan, contradicts, time};
 use crate::ledger::rows::{DatedState, DocumentRow, LoanRow};
+use crate::local::IdentifierTags;
 use crate::replica::step::interface::LoanReport;
 
 impl MergedLoan {
@@ -53,20 +54,13 @@ impl MergedLoan {
 
     /// Unpacks the runs of similar states whose first state matches. It does so in the stored row
     /// too, so that the two rows can still be compared.
-    pub(in crate::replica::member::loans) fn unpack(
-        &mut self,
-        filter: impl Fn(&DatedState) -> bool,
-    ) {
+    pub(crate) fn unpack(&mut self, filter: impl Fn(&DatedState) -> bool) {
         self.stored.unpack(&filter);
         self.row.unpack(&filter);
     }
 
     /// Whether a past state would be dropped at once.
-    pub(in crate::replica::member::loans) fn is_too_old(
-        &self,
-        as_of: i64,
-        retention: Span,
-    ) -> bool {
+    pub(crate) fn is_too_old(&self, as_of: i64, retention: Span) -> bool {
         let later = self.row.history.iter().filter(|it| it.state.as_of > as_of);
         time(as_of).plus(retention) <= self.now
             || later.map(DatedState::count).sum::<usize>() >= LoanRow::MAX_STATES
@@ -130,15 +124,12 @@ fn add_history(row: &mut LoanRow) {
         ..DatedState::default()
     });
 
-    let number = |index: usize| borrower[index].id_type.map(|it| u32::from(it.number()));
+    let number = |it: &IdentifierTags| it.id_type.map(|it| u32::from(it.number()));
     let leading = row
         .leading_types
         .iter()
-        .filter_map(|id_type| (0..borrower.len()).find(|index| number(*index) == Some(*id_type)));
-    let documents = borrower
-        .first()
-        .into_iter()
-        .chain(leading.map(|index| &borrower[index]));
+        .filter_map(|id_type| borrower.iter().find(|it| number(it) == Some(*id_type)));
+    let documents = borrower.first().into_iter().chain(leading);
     let mut tags: Vec<_> = documents
         .filter(|it| it.is_document())
         .map(|it| LoanRow::tag_prefix(it.current))

@@ -19,7 +19,6 @@ impl Planner<'_> {
     /// Decides which applied measure the flag of a newly reported state gets.
     pub(super) fn ignore_echo(
         &self,
-        number: &str,
         loan: &mut MergedLoan,
         history: &History<'_>,
     ) -> Result<(), LedgerError> {
@@ -31,7 +30,7 @@ impl Planner<'_> {
 
         let mut kept = None;
         if let Some(severity) = state.severity(self.reader.policy())
-            && let Some(flagged) = Derivation::new(number, loan, history).flagged_measure(severity)
+            && let Some(flagged) = Derivation::new(loan, history).flagged_measure(severity)
             && flagged < measure(state.applied_measure)
         {
             let borrower = self.borrowers.read(&loan.borrower)?;
@@ -70,8 +69,9 @@ impl Derivation<'_> {
             return (self.severity(&last.state) == Some(severity)).then(|| last.flagged_measure());
         }
 
-        let mut open = self.flags();
-        open.retain(|it| it.flag.severity == severity && self.is_open(it));
-        open.iter().map(|it| it.flag.applied_measure).max()
+        let open = self.open_flags().into_iter();
+        open.filter(|it| it.flag.severity == severity)
+            .map(|it| it.flag.applied_measure)
+            .max()
     }
 }

@@ -4,10 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Statement, SubjectTag};
 
-use super::Planner;
-use crate::ledger::LedgerError;
 use crate::replica::evidence::known::{History, TagHistory};
-use crate::replica::member::loans::merge::MergedLoan;
 
 /// The planned statements that will count.
 #[derive(Default)]
@@ -42,37 +39,5 @@ impl PlannedStatements {
             *self.measures.entry(on.tag).or_insert_with(announced)
         });
         measures.max().unwrap_or(Measure::None)
-    }
-}
-
-/// The tags whose measure an outcome shows.
-pub(super) struct BorrowerTags<'a> {
-    tags: Vec<SubjectTag>,
-    /// The evidence on those that the loan's evidence lacks.
-    further: History<'a>,
-}
-
-impl<'a> BorrowerTags<'a> {
-    /// The evidence on each of the tags. `history` is the loan's evidence.
-    pub(super) fn evidence(&'a self, history: &'a History<'a>) -> Vec<&'a TagHistory<'a>> {
-        let all = history.tags.iter().chain(&self.further.tags);
-        all.filter(|on| self.tags.contains(&on.tag)).collect()
-    }
-}
-
-impl<'a> Planner<'a> {
-    /// Finds the tags of the loan and of its main report. The loan alone is not enough, because it
-    /// has no borrower once it is reported in error.
-    pub(super) fn borrower_tags(
-        &self,
-        loan: &MergedLoan,
-        main: usize,
-        history: &History<'_>,
-    ) -> Result<BorrowerTags<'a>, LedgerError> {
-        let mut tags: Vec<_> = loan.tags().collect();
-        tags.extend(self.reports[main].borrower.iter().flat_map(|it| &it.all));
-        let unread = tags.iter().filter(|tag| history.tag(**tag).is_none());
-        let further = self.borrowers.history(unread.copied())?;
-        Ok(BorrowerTags { tags, further })
     }
 }

@@ -8,7 +8,7 @@ use crate::replica::step::interface::LoanResult;
 
 impl Planner<'_> {
     /// Gives each accepted report's outcome its statements, result and caveat.
-    pub(super) fn fill_results(&mut self, planned: &mut PlannedLoan<'_>) {
+    pub(super) fn fill_results(&mut self, planned: &mut PlannedLoan) {
         let loan = &planned.loan;
         let derived = &planned.derived;
         let accepted = &mut planned.reports.accepted;
@@ -53,7 +53,7 @@ impl Planner<'_> {
     }
 
     /// Gives each accepted report's outcome its warnings, and says how it relates to what was stored.
-    pub(super) fn note_changes(&mut self, planned: &PlannedLoan<'_>, history: &History<'_>) {
+    pub(super) fn note_changes(&mut self, planned: &PlannedLoan, history: &History<'_>) {
         let PlannedLoan {
             reports,
             loan,

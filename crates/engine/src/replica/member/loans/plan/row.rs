@@ -31,7 +31,7 @@ impl Planner<'_> {
 
         // The row remembers which states were flagged, so that a repeat cannot revive an erased
         // flag.
-        let payment = row.payment().map(|state| state.as_of);
+        let payment = row.deciding_as_of();
         if derived.current.was_flagged || derived.statements.iter().any(is_flag) {
             row.flagged_as_of = payment;
         }
@@ -56,7 +56,7 @@ impl Planner<'_> {
             }
         }
 
-        row.undone.extend(&derived.mistakes.undone);
+        row.undone.extend(&derived.undone);
         row.cleared_until = derived.past.cleared_until;
         let standing = &derived.standing;
         row.remember_disputes(standing.unresolved.clone());

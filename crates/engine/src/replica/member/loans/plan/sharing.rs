@@ -10,7 +10,6 @@ use interlock_types::loans::LoanStatus;
 use super::{LoanReports, Planner};
 use crate::local::CounterUse;
 use crate::replica::evidence::known::History;
-use crate::replica::member::loans::activity::grants;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::merge::{Merged, MergedLoan};
 use crate::replica::step::interface::{LoanCaveat, LoanReport};
@@ -19,7 +18,7 @@ impl Planner<'_> {
     /// Whether to refuse a loan's reports because they neither share it nor keep it private.
     pub(super) fn lacks_sharing_choice(
         &self,
-        reports: &LoanReports<'_>,
+        reports: &LoanReports,
         loan: &MergedLoan,
         derived: &Derived,
         history: &History<'_>,
@@ -37,7 +36,7 @@ impl Planner<'_> {
     /// to share it that has had no effect yet is cancelled.
     pub(super) fn mark_private(
         &self,
-        reports: &LoanReports<'_>,
+        reports: &LoanReports,
         loan: &mut MergedLoan,
         history: &History<'_>,
     ) {
@@ -50,7 +49,7 @@ impl Planner<'_> {
     /// The warning about accepted reports that make no choice, or one that comes too late.
     pub(super) fn sharing_warning(
         &self,
-        reports: &LoanReports<'_>,
+        reports: &LoanReports,
         loan: &MergedLoan,
         history: &History<'_>,
     ) -> Option<LoanCaveat> {
@@ -64,7 +63,7 @@ impl Planner<'_> {
     /// Whether these are the first reports of a running loan that could be shared, and make no choice.
     fn starts_without_choice(
         &self,
-        reports: &LoanReports<'_>,
+        reports: &LoanReports,
         loan: &MergedLoan,
         history: &History<'_>,
     ) -> bool {
@@ -76,7 +75,7 @@ impl Planner<'_> {
     }
 
     /// Whether a report keeps a running loan private, and no later one shares it.
-    fn asks_for_privacy(&self, reports: &LoanReports<'_>, loan: &MergedLoan) -> bool {
+    fn asks_for_privacy(&self, reports: &LoanReports, loan: &MergedLoan) -> bool {
         let shared_as_of = loan.row.grant.map(|it| it.as_of);
         let asks = |it: &LoanReport| it.keep_private && Some(it.state.as_of) > shared_as_of;
         self.batch.has_current_reports()
@@ -85,12 +84,7 @@ impl Planner<'_> {
     }
 
     /// Whether the counter or the feeds have the loan, through earlier reports or another call.
-    fn is_shared(
-        &self,
-        reports: &LoanReports<'_>,
-        loan: &MergedLoan,
-        history: &History<'_>,
-    ) -> bool {
+    fn is_shared(&self, reports: &LoanReports, loan: &MergedLoan, history: &History<'_>) -> bool {
         // The entry of a loan that reports have shared follows its row, which a correction can change.
         if self.has_counter() && loan.stored.grant.is_some() && loan.stored.counted.is_some() {
             return loan.row.counted().granted_at.is_some();
@@ -99,7 +93,7 @@ impl Planner<'_> {
         let mut in_feeds = loan
             .tags()
             .filter_map(|tag| history.tag(tag))
-            .flat_map(|on| grants(history, on, reports.number));
+            .flat_map(|on| history.grants_on(on, &loan.number));
         self.merged_reports(reports).any(|it| it.entry.exists())
             || in_feeds.any(|(_, it)| it.withdrawn_at.is_none())
     }
@@ -111,7 +105,7 @@ impl Planner<'_> {
     }
 
     /// The reports that are part of the loan's row.
-    fn merged_reports(&self, reports: &LoanReports<'_>) -> impl Iterator<Item = &LoanReport> {
+    fn merged_reports(&self, reports: &LoanReports) -> impl Iterator<Item = &LoanReport> {
         let is_merged = |(_, merged): &&(usize, Merged)| merged.dropped().is_none();
         let merged = reports.accepted.iter().filter(is_merged);
         merged.map(|(index, _)| &*self.reports[*index])

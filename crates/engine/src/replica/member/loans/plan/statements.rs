@@ -20,7 +20,6 @@ impl Planner<'_> {
     /// Returns what to sign if the limits allow it, and the flag that is only simulated.
     pub(super) fn derive(
         &mut self,
-        number: &str,
         loan: &mut MergedLoan,
         accepted: &[(usize, Merged)],
         history: &History<'_>,
@@ -29,9 +28,9 @@ impl Planner<'_> {
             return Ok((Derived::default(), None));
         }
 
-        loan.resent = self.screen_resent(number, loan, accepted, history)?;
+        loan.resent = self.screen_resent(loan, accepted, history)?;
         let is_changed = loan.is_changed();
-        self.ignore_echo(number, loan, history)?;
+        self.ignore_echo(loan, history)?;
 
         loan.cancel_waiting(history)?;
         let is_waiting = loan.is_current() && loan.row.has_waiting_flag();
@@ -41,13 +40,13 @@ impl Planner<'_> {
         }
 
         let interval = self.renewal_interval();
-        let mut derived = derive_with_renewals(number, loan, history, interval);
+        let mut derived = derive_with_renewals(loan, history, interval);
 
         if let Some(scope) = &mut self.undo {
-            respect_claims(number, loan, history, scope, &mut derived)?;
+            respect_claims(loan, history, scope, &mut derived)?;
         }
         if self.reader.is_trustee() {
-            restrict_to_trustee(number, loan, history, &mut derived)?;
+            restrict_to_trustee(loan, history, &mut derived)?;
         }
         let simulated = self.remove_unsigned(&mut derived);
         // The flag of a loan that has ended as absent only eases an earlier one.
@@ -59,7 +58,7 @@ impl Planner<'_> {
         }
 
         if self.settings.uses_counter {
-            self.add_counter_caveats(number, loan, &mut derived)?;
+            self.add_counter_caveats(loan, &mut derived)?;
         }
         Ok((derived, simulated))
     }
@@ -67,13 +66,12 @@ impl Planner<'_> {
     /// Prepares a loan for the case that the store was restored.
     fn screen_resent(
         &self,
-        number: &str,
         loan: &mut MergedLoan,
         accepted: &[(usize, Merged)],
         history: &History<'_>,
     ) -> Result<ResentReports, LedgerError> {
         if self.undo.is_some() {
-            loan.claim_returned(number, history)?;
+            loan.claim_returned(history)?;
             return Ok(ResentReports::default());
         }
         if !self.batch.has_reports() {
@@ -102,18 +100,20 @@ impl Planner<'_> {
 
         if !may_sign && !derived.statements.is_empty() {
             derived.statements.clear();
-            derived.current.caveat = derived.current.caveat.or(Some(LoanCaveat::ChangedSince));
+            derived
+                .current
+                .caveat
+                .get_or_insert(LoanCaveat::ChangedSince);
         }
     }
 
     /// Warns if the counter will not count the loan, because its entry was erased or closed.
     fn add_counter_caveats(
         &self,
-        number: &str,
         loan: &mut MergedLoan,
         derived: &mut Derived,
     ) -> Result<(), LedgerError> {
-        let erased = loan.follow_erasure(number, self.reader.ledger)?;
+        let erased = loan.follow_erasure(self.reader.ledger)?;
         if erased.is_some() && derived.current.caveat == Some(LoanCaveat::NotCounted) {
             derived.current.caveat = None;
         }
@@ -206,7 +206,6 @@ impl Planner<'_> {
 
 /// Reduces the statements to the withdrawals that a trustee may sign for a former member.
 fn restrict_to_trustee(
-    number: &str,
     loan: &MergedLoan,
     history: &History<'_>,
     derived: &mut Derived,
@@ -216,8 +215,8 @@ fn restrict_to_trustee(
 
     // Similar cases get a more specific warning.
     if derived.statements.is_empty()
-        && !has_statements(number, history)
-        && similar_cases(number, &loan.row, history)?.is_empty()
+        && !has_statements(&loan.number, history)
+        && similar_cases(loan, history)?.is_empty()
     {
         derived.advice = Some(LoanCaveat::UnmatchedRepayment);
     }

@@ -23,7 +23,7 @@ impl Planner<'_> {
     /// What to note in the row of a loan that was planned in full, if it is steady.
     pub(super) fn steady_row(
         &self,
-        planned: &PlannedLoan<'_>,
+        planned: &PlannedLoan,
         history: &History<'_>,
     ) -> Result<Option<SteadyRow>, LedgerError> {
         let PlannedLoan { loan, derived, .. } = planned;
@@ -108,11 +108,7 @@ impl Planner<'_> {
         }
 
         // The report changes no evidence, so its measure is the stored one.
-        let tags_of_loan = || row.identifiers.iter().flat_map(|it| &it.tags);
-        let own = profile
-            .tags
-            .iter()
-            .filter(|it| tags_of_loan().any(|tag| *tag == it.tag.0));
+        let own = profile.tags.iter().filter(|it| row.has_tag(&it.tag.0));
         let scopes = own.filter_map(|it| it.decision.as_ref()?.consortium.as_ref());
         let measure = scopes.map(|it| it.announced(self.reader.now)).max();
 

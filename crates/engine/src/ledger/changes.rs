@@ -110,9 +110,9 @@ impl PendingChanges {
         let ordered = ordered.entry(column).or_default();
         let known = ordered.len();
         ordered.extend(rows[known..].keys().cloned().zip(known..));
-        let found = ordered.range(Key::new(from)..Key::new(to));
-        let found = found.filter_map(|(_, position)| rows.get_index(*position));
-        found
+        ordered
+            .range(Key::new(from)..Key::new(to))
+            .filter_map(|(_, position)| rows.get_index(*position))
             .map(|(key, value)| (key.bytes(), value.as_deref()))
             .collect()
     }

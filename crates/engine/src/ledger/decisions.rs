@@ -85,9 +85,8 @@ impl ScopeRow {
         let mut transitions = Vec::new();
         let mut effective = Vec::new();
         for number in earlier.rows {
-            let part = history.get(&number).ok_or_else(|| LedgerError::Corrupt {
-                column: Column::Decisions.name(),
-                what: "a row with earlier changes is missing".to_owned(),
+            let part = history.get(&number).ok_or_else(|| {
+                LedgerError::corrupt(Column::Decisions, "a row with earlier changes is missing")
             })?;
             transitions.extend_from_slice(&part.transitions);
             effective.extend_from_slice(&part.effective);

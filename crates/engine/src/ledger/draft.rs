@@ -157,6 +157,19 @@ pub fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, L
         .transpose()
 }
 
+/// The rows whose keys begin with `prefix`, in the order of their keys.
+pub(crate) fn rows_under<R: StoredRow>(
+    ledger: &dyn Ledger,
+    prefix: &[u8],
+) -> Result<Vec<R>, LedgerError> {
+    decode_all(&ledger.prefix(R::COLUMN, prefix)?)
+}
+
+/// Decodes the values of `rows`.
+pub(crate) fn decode_all<R: StoredRow>(rows: &[Row]) -> Result<Vec<R>, LedgerError> {
+    rows.iter().map(|(_, value)| R::decode(value)).collect()
+}
+
 impl Ledger for Draft<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
         match self.in_memory(column, key) {

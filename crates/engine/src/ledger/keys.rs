@@ -3,88 +3,65 @@
 use interlock_record::{
     Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId, SubjectTag, Time,
 };
+use interlock_rules::charter::{DAY_MICROS, day_of};
 use prost::encoding::{decode_varint, encode_varint};
 use sha2::{Digest as _, Sha256};
 
 /// The length of a store's random id.
 pub const STORE_ID_BYTES: usize = 8;
 
-/// The keys of the column `meta`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MetaKey {
-    /// Records accepted, entries journaled and the like: one row of counters.
-    Counters,
-    /// How many subjects have which announced measure.
-    MeasureCounts,
-    /// The store's random id.
-    StoreId,
-    /// The version of the format on disk.
-    Format,
-    /// The consortium whose records these are.
-    Consortium,
-    /// The progress of re-evaluating all subjects.
-    Revisit,
-    /// The last entry of the audit log.
-    AuditHead,
-    /// The digest of the member's settings under which all subjects were decided.
-    LocalSettings,
-    /// The progress of rebuilding a restored ledger.
-    Restore,
-    /// The last destruction that is pending.
-    Destroying,
-    /// Commits that the ledger has lost, until an operator acknowledges it.
-    Loss,
-    /// Which of this node's own records came back from other members.
-    Returned,
-    /// Which member has shown a record of this node's own feed that was missing here.
-    ShownHead,
-    /// How many customers this member has.
-    Customers,
-    /// The state of the brake.
-    Brake,
-    /// An unconfirmed jump of the clock.
-    Clock,
-    /// Where a trimmed journal begins.
-    JournalFloor,
-    /// The progress of the sweep for rows that are left of erased borrowers.
-    SubjectSweep,
-    /// The progress of the sweep for expired idempotency keys.
-    RequestSweep,
-    /// How far this copy has followed the log that it is replicated from.
-    Position,
-    /// What the copies share beside the ledger: the hashes of API tokens.
-    Tokens,
-    /// What the copies share beside the ledger: the secret for salts.
-    SaltSecret,
+stored_names! {
+    /// The keys of the column `meta`.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+    pub enum MetaKey {
+        /// Records accepted, entries journaled and the like: one row of counters.
+        Counters = "counters",
+        /// How many subjects have which announced measure.
+        MeasureCounts = "standing",
+        /// The store's random id.
+        StoreId = "store-id",
+        /// The version of the format on disk.
+        Format = "format",
+        /// The consortium whose records these are.
+        Consortium = "consortium",
+        /// The progress of re-evaluating all subjects.
+        Revisit = "revisit",
+        /// The last entry of the audit log.
+        AuditHead = "audit-head",
+        /// The digest of the member's settings under which all subjects were decided.
+        LocalSettings = "local-settings",
+        /// The progress of rebuilding a restored ledger.
+        Restore = "restore",
+        /// The last destruction that is pending.
+        Destroying = "destroying",
+        /// Commits that the ledger has lost, until an operator acknowledges it.
+        Loss = "loss",
+        /// Which of this node's own records came back from other members.
+        Returned = "returned",
+        /// Which member has shown a record of this node's own feed that was missing here.
+        ShownHead = "shown-head",
+        /// How many customers this member has.
+        Customers = "customers",
+        /// The state of the brake.
+        Brake = "brake",
+        /// An unconfirmed jump of the clock.
+        Clock = "clock",
+        /// Where a trimmed journal begins.
+        JournalFloor = "journal-floor",
+        /// The progress of the sweep for rows that are left of erased borrowers.
+        SubjectSweep = "subject-sweep",
+        /// The progress of the sweep for expired idempotency keys.
+        RequestSweep = "request-sweep",
+        /// How far this copy has followed the log that it is replicated from.
+        Position = "position",
+        /// What the copies share beside the ledger: the hashes of API tokens.
+        Tokens = "tokens",
+        /// What the copies share beside the ledger: the secret for salts.
+        SaltSecret = "salt-secret",
+    }
 }
 
 impl MetaKey {
-    /// Every key.
-    pub const ALL: &'static [Self] = &[
-        Self::Counters,
-        Self::MeasureCounts,
-        Self::StoreId,
-        Self::Format,
-        Self::Consortium,
-        Self::Revisit,
-        Self::AuditHead,
-        Self::LocalSettings,
-        Self::Restore,
-        Self::Destroying,
-        Self::Loss,
-        Self::Returned,
-        Self::ShownHead,
-        Self::Customers,
-        Self::Brake,
-        Self::Clock,
-        Self::JournalFloor,
-        Self::SubjectSweep,
-        Self::RequestSweep,
-        Self::Position,
-        Self::Tokens,
-        Self::SaltSecret,
-    ];
-
     /// The key of these bytes.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         Self::ALL.iter().copied().find(|key| key.bytes() == bytes)
@@ -92,30 +69,7 @@ impl MetaKey {
 
     /// The key's bytes.
     pub const fn bytes(self) -> &'static [u8] {
-        match self {
-            Self::Counters => b"counters",
-            Self::MeasureCounts => b"standing",
-            Self::StoreId => b"store-id",
-            Self::Format => b"format",
-            Self::Consortium => b"consortium",
-            Self::Revisit => b"revisit",
-            Self::AuditHead => b"audit-head",
-            Self::LocalSettings => b"local-settings",
-            Self::Restore => b"restore",
-            Self::Destroying => b"destroying",
-            Self::Loss => b"loss",
-            Self::Returned => b"returned",
-            Self::Position => b"position",
-            Self::Tokens => b"tokens",
-            Self::SaltSecret => b"salt-secret",
-            Self::ShownHead => b"shown-head",
-            Self::Customers => b"customers",
-            Self::Brake => b"brake",
-            Self::Clock => b"clock",
-            Self::JournalFloor => b"journal-floor",
-            Self::SubjectSweep => b"subject-sweep",
-            Self::RequestSweep => b"request-sweep",
-        }
+        self.name().as_bytes()
     }
 }
 
@@ -166,16 +120,12 @@ pub fn index_key(feed: FeedId, sequence: u64) -> Vec<u8> {
 
 /// A release, by the record that it names and its own position.
 pub fn release_key(feed: FeedId, sequence: u64, position: Position) -> Vec<u8> {
-    let mut key = index_key(feed, sequence);
-    key.extend(position_bytes(position));
-    key
+    [index_key(feed, sequence), position_bytes(position)].concat()
 }
 
 /// A recall, by issuer and position.
 pub fn recall_key(position: Position) -> Vec<u8> {
-    let mut key = position.member.padded().to_vec();
-    key.extend(position_bytes(position));
-    key
+    [&position.member.padded()[..], &position_bytes(position)].concat()
 }
 
 /// What the keys of a member's customers begin with. In the column `local` they sort after every subject.
@@ -318,9 +268,7 @@ pub fn branch_key(feed: FeedId, sequence: u64, id: RecordId) -> Vec<u8> {
 
 /// A charter version.
 pub fn charter_key(version: u32, id: Digest) -> Vec<u8> {
-    let mut key = version.to_be_bytes().to_vec();
-    key.extend(id.0);
-    key
+    [&version.to_be_bytes()[..], &id.0].concat()
 }
 
 /// The heads of a feed that a member has named.
@@ -335,16 +283,11 @@ pub fn dispute_day_key(position: Position) -> Vec<u8> {
 
 /// The keys of a member's disputes from the start of the day of `at` on, and up to its end.
 pub fn dispute_day(member: MemberId, at: Time) -> (Vec<u8>, Vec<u8>) {
-    let day = interlock_rules::charter::day_of(at);
-    let key = |at: i64| {
-        let mut key = member.padded().to_vec();
-        key.extend(ordered(Time::from_micros(at).unwrap_or(Time::MAX)));
-        key
+    let key = |day: i64| {
+        let start = Time::from_micros(day * DAY_MICROS).unwrap_or(Time::MAX);
+        [&member.padded()[..], &ordered(start)].concat()
     };
-    (
-        key(day * interlock_rules::charter::DAY_MICROS),
-        key((day + 1) * interlock_rules::charter::DAY_MICROS),
-    )
+    (key(day_of(at)), key(day_of(at) + 1))
 }
 
 /// A statement whose content is missing.
@@ -404,12 +347,14 @@ pub fn place_of_target(key: &[u8]) -> Option<(u64, u32)> {
 }
 
 fn position_bytes(position: Position) -> Vec<u8> {
-    let mut bytes = ordered(position.time).to_vec();
-    bytes.extend(position.member.padded());
-    bytes.extend(position.feed.0.to_be_bytes());
-    bytes.extend(position.sequence.to_be_bytes());
-    bytes.extend(position.index.to_be_bytes());
-    bytes
+    [
+        &ordered(position.time)[..],
+        position.member.padded(),
+        &position.feed.0.to_be_bytes(),
+        &position.sequence.to_be_bytes(),
+        &position.index.to_be_bytes(),
+    ]
+    .concat()
 }
 
 /// A time with its sign bit flipped, so that earlier times sort first.
@@ -419,9 +364,7 @@ pub(super) fn ordered(time: Time) -> [u8; 8] {
 
 /// A timer: when to decide on a subject again.
 pub fn timer_key(due: Time, subject: SubjectTag) -> Vec<u8> {
-    let mut key = ordered(due).to_vec();
-    key.extend(subject.as_bytes());
-    key
+    [&ordered(due)[..], &subject.0].concat()
 }
 
 /// The end of the range of timers that are due at `now`.

@@ -1,6 +1,27 @@
 //! A replica's storage: ordered columns of keys and values. The engine reads through [`Ledger`] and
 //! returns its [`Changes`] as a value; the owner of the ledger commits them, all or none.
 
+/// Declares an enum together with the names under which its variants are stored.
+macro_rules! stored_names {
+    (
+        $(#[$attribute:meta])*
+        pub enum $name:ident { $($(#[$doc:meta])* $variant:ident = $text:literal,)+ }
+    ) => {
+        $(#[$attribute])*
+        pub enum $name { $($(#[$doc])* $variant,)+ }
+
+        impl $name {
+            /// Every variant, in the order of declaration.
+            pub const ALL: &'static [Self] = &[$(Self::$variant),+];
+
+            /// Its name in a store, which must never change.
+            pub const fn name(self) -> &'static str {
+                match self { $(Self::$variant => $text,)+ }
+            }
+        }
+    };
+}
+
 mod changes;
 mod decisions;
 mod draft;
@@ -18,6 +39,7 @@ pub use changes::Changes;
 pub use decisions::decision_of;
 pub(crate) use decisions::{history_key, with_history};
 pub use draft::{Draft, row};
+pub(crate) use draft::{decode_all, rows_under};
 pub(crate) use evidence::EvidenceSize;
 pub use evidence::{evidence_of, is_divided};
 pub(crate) use forecast::ForecastLedger;
@@ -39,140 +61,78 @@ pub use origin::Origin;
 pub(crate) use timers::MAX_BATCHED_TIMERS;
 pub use timers::{timer_due, timer_subjects};
 
-/// A column of the ledger. Each has its own kind of key and row, see `keys` and [`rows`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Column {
-    /// Every record, by arrival number.
-    Log,
-    /// Arrival number and id of each record, by issuer and sequence.
-    Index,
-    /// The head of each feed.
-    Heads,
-    /// The statements that concern a subject, by its tag; where there are very many, in several rows whose
-    /// keys begin with it.
-    Evidence,
-    /// Where each statement is, by a prefix of its id.
-    Targets,
-    /// Statements that refer to one that has not arrived yet, by that one's id.
-    Awaited,
-    /// Recalls, by issuer and position.
-    Recalls,
-    /// Releases, by the record that they name.
-    Releases,
-    /// What was decided on a subject, by its tag; where that is very much, in several rows whose keys begin
-    /// with it.
-    Decisions,
-    /// When to decide on a subject again, by time.
-    Timers,
-    /// What happened, by number.
-    Journal,
-    /// Executed requests, by idempotency key.
-    Requests,
-    /// Proofs of equivocation, by feed and sequence.
-    Forks,
-    /// Records of other branches of a forked feed, by feed, sequence and id.
-    Branches,
-    /// Charter versions that enough groups have signed, by version and hash.
-    Charters,
-    /// Which heads of a feed a member has named in `Seen` statements, by feed and member.
-    Seen,
-    /// Erasures, by the statement to erase.
-    Erasures,
-    /// Disputes, by member and position, for the daily limit.
-    DisputeDays,
-    /// Statements whose content is missing and not known to be erased; then the records with activities to destroy, by
-    /// day.
-    Holes,
-    /// Subjects that wait to be re-evaluated, by tag; then the recalls that are being carried out.
-    Revisits,
-    /// Counters and the like, and manual actions that wait for approval.
-    Meta,
-    /// This member's local state on a subject, by its tag; after them its customers, by the platform's references.
-    Local,
-    /// Measures that wait for a person, by the time since when.
-    Queue,
-    /// Open disputes, this member's own flags first, by deadline.
-    Disputes,
-    /// The subject of each simulated flag, by the flag's id.
-    Simulated,
-    /// The audit log: people's acts, by number, each entry chained to the one before.
-    Audit,
-    /// How far retention has scanned each feed of this node's member; then its loans, the purge queue, and
-    /// the statements that retention waits for.
-    Retention,
+stored_names! {
+    /// A column of the ledger. Each has its own kind of key and row, see `keys` and [`rows`].
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+    pub enum Column {
+        /// Every record, by arrival number.
+        Log = "log",
+        /// Arrival number and id of each record, by issuer and sequence.
+        Index = "index",
+        /// The head of each feed.
+        Heads = "heads",
+        /// The statements that concern a subject, by its tag; where there are very many, in several rows whose
+        /// keys begin with it.
+        Evidence = "evidence",
+        /// Where each statement is, by a prefix of its id.
+        Targets = "targets",
+        /// Statements that refer to one that has not arrived yet, by that one's id.
+        Awaited = "awaited",
+        /// Recalls, by issuer and position.
+        Recalls = "recalls",
+        /// Releases, by the record that they name.
+        Releases = "releases",
+        /// What was decided on a subject, by its tag; where that is very much, in several rows whose keys begin
+        /// with it.
+        Decisions = "decisions",
+        /// When to decide on a subject again, by time.
+        Timers = "timers",
+        /// What happened, by number.
+        Journal = "journal",
+        /// Executed requests, by idempotency key.
+        Requests = "requests",
+        /// Proofs of equivocation, by feed and sequence.
+        Forks = "forks",
+        /// Records of other branches of a forked feed, by feed, sequence and id.
+        Branches = "branches",
+        /// Charter versions that enough groups have signed, by version and hash.
+        Charters = "charters",
+        /// Which heads of a feed a member has named in `Seen` statements, by feed and member.
+        Seen = "seen",
+        /// Erasures, by the statement to erase.
+        Erasures = "erasures",
+        /// Disputes, by member and position, for the daily limit.
+        DisputeDays = "dispute-days",
+        /// Statements whose content is missing and not known to be erased; then the records with activities to destroy, by
+        /// day.
+        Holes = "holes",
+        /// Subjects that wait to be re-evaluated, by tag; then the recalls that are being carried out.
+        Revisits = "revisits",
+        /// Counters and the like, and manual actions that wait for approval.
+        Meta = "meta",
+        /// This member's local state on a subject, by its tag; after them its customers, by the platform's references.
+        Local = "local",
+        /// Measures that wait for a person, by the time since when.
+        Queue = "queue",
+        /// Open disputes, this member's own flags first, by deadline.
+        Disputes = "disputes",
+        /// The subject of each simulated flag, by the flag's id.
+        Simulated = "simulated",
+        /// The audit log: people's acts, by number, each entry chained to the one before.
+        Audit = "audit",
+        /// How far retention has scanned each feed of this node's member; then its loans, the purge queue, and
+        /// the statements that retention waits for.
+        Retention = "retention",
+    }
 }
 
 impl Column {
-    /// Every column.
-    pub const ALL: &'static [Self] = &[
-        Self::Log,
-        Self::Index,
-        Self::Heads,
-        Self::Evidence,
-        Self::Targets,
-        Self::Awaited,
-        Self::Recalls,
-        Self::Releases,
-        Self::Decisions,
-        Self::Timers,
-        Self::Journal,
-        Self::Requests,
-        Self::Forks,
-        Self::Branches,
-        Self::Charters,
-        Self::Seen,
-        Self::Erasures,
-        Self::DisputeDays,
-        Self::Holes,
-        Self::Revisits,
-        Self::Meta,
-        Self::Local,
-        Self::Queue,
-        Self::Disputes,
-        Self::Simulated,
-        Self::Audit,
-        Self::Retention,
-    ];
-
     /// The column with this name.
     pub fn named(name: &str) -> Option<Self> {
         Self::ALL
             .iter()
             .copied()
             .find(|column| column.name() == name)
-    }
-
-    /// The column's name on disk.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Log => "log",
-            Self::Index => "index",
-            Self::Heads => "heads",
-            Self::Evidence => "evidence",
-            Self::Targets => "targets",
-            Self::Awaited => "awaited",
-            Self::Recalls => "recalls",
-            Self::Releases => "releases",
-            Self::Decisions => "decisions",
-            Self::Timers => "timers",
-            Self::Journal => "journal",
-            Self::Requests => "requests",
-            Self::Forks => "forks",
-            Self::Branches => "branches",
-            Self::Charters => "charters",
-            Self::Seen => "seen",
-            Self::Erasures => "erasures",
-            Self::DisputeDays => "dispute-days",
-            Self::Holes => "holes",
-            Self::Revisits => "revisits",
-            Self::Meta => "meta",
-            Self::Local => "local",
-            Self::Queue => "queue",
-            Self::Disputes => "disputes",
-            Self::Simulated => "simulated",
-            Self::Audit => "audit",
-            Self::Retention => "retention",
-        }
     }
 }
 
@@ -200,6 +160,16 @@ pub enum LedgerError {
     },
 }
 
+impl LedgerError {
+    /// A row of `column` does not decode.
+    pub fn corrupt(column: Column, what: impl std::fmt::Display) -> Self {
+        Self::Corrupt {
+            column: column.name(),
+            what: what.to_string(),
+        }
+    }
+}
+
 /// Key and value of one row.
 pub type Row = (Vec<u8>, Vec<u8>);
 
@@ -219,6 +189,24 @@ pub fn end_of_prefix(prefix: &[u8]) -> Vec<u8> {
         }
     }
     KEYS_END.to_vec()
+}
+
+/// The rows from `from` up to `to`, in pages of at most `size` rows. No page is empty, and each is read
+/// only when it is asked for. The caller must stop at an error.
+pub fn pages(
+    ledger: &dyn Ledger,
+    column: Column,
+    mut from: Vec<u8>,
+    to: Vec<u8>,
+    size: usize,
+) -> impl Iterator<Item = Result<Vec<Row>, LedgerError>> {
+    std::iter::from_fn(move || {
+        let page = ledger.range(column, &from, &to, size);
+        if let Ok(rows) = &page {
+            from = [rows.last()?.0.as_slice(), &[0]].concat();
+        }
+        Some(page)
+    })
 }
 
 /// Read access to committed rows.

@@ -100,7 +100,7 @@ macro_rules! stored {
             }
 
             fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
-                Message::decode(bytes).map_err(|error| corrupt(Column::$column, &error))
+                Message::decode(bytes).map_err(|error| LedgerError::corrupt(Column::$column, error))
             }
         }
     )+};
@@ -166,8 +166,8 @@ macro_rules! stored_compact {
             fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
                 match bytes {
                     [COMPACT, rest @ ..] => $decode(rest)
-                        .ok_or_else(|| corrupt(Column::$column, &"a malformed compact row")),
-                    _ => Message::decode(bytes).map_err(|error| corrupt(Column::$column, &error)),
+                        .ok_or_else(|| LedgerError::corrupt(Column::$column, "a malformed compact row")),
+                    _ => Message::decode(bytes).map_err(|error| LedgerError::corrupt(Column::$column, error)),
                 }
             }
         }
@@ -195,11 +195,4 @@ fn encode_decision(row: &DecisionRow) -> Vec<u8> {
     out.byte(COMPACT);
     decisions::compact::encode(row, &mut out);
     out.into_bytes()
-}
-
-fn corrupt(column: Column, what: &dyn std::fmt::Display) -> LedgerError {
-    LedgerError::Corrupt {
-        column: column.name(),
-        what: what.to_string(),
-    }
 }

@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
-    Digest, Entry, FeedId, Position, Statement, SubjectTag, Time, VerifiedRecord, inclusion_proof,
+    Digest, Entry, FeedId, Statement, SubjectTag, Time, VerifiedRecord, inclusion_proof,
     inclusion_proofs, leaf_hash,
 };
 use interlock_rules::breaker;
-use interlock_rules::charter::Charters;
+use interlock_rules::charter::{Charters, SignedCharter};
 
 use super::check;
 use super::countersign;
@@ -17,11 +17,12 @@ use super::file;
 use super::moment::{self, Snapshot};
 use super::verdict::{VerifyError, verify};
 use super::{OptionalContent, proto};
-use crate::ledger::rows::{ForkRow, IndexRow, StoredRow as _};
+use crate::ledger::rows::{ForkRow, IndexRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, decision_of, evidence_of, fork_key, index_key, row,
+    Column, Ledger, LedgerError, decision_of, decode_all, evidence_of, fork_key, index_key, pages,
+    row,
 };
-use crate::replica::{disputes_counted_before, record_at};
+use crate::replica::{disputes_counted_before, record_at, verified_at};
 
 /// Which decision on a subject to export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -119,9 +120,11 @@ pub(super) fn export_within(
     subject: SubjectTag,
     wanted: DecisionSelector,
 ) -> Result<Vec<u8>, ExportError> {
-    let snapshot = moment::snapshot(ledger, charters, subject, wanted)?;
-    let evidence = evidence_of(ledger, subject)?;
-    let evidence = evidence.ok_or(ExportError::NothingKnown)?;
+    let snapshot = match wanted {
+        DecisionSelector::AsOf(at) => moment::current(ledger, charters, at)?,
+        DecisionSelector::Entry(entry) => moment::at_entry(ledger, charters, subject, entry)?,
+    };
+    let evidence = evidence_of(ledger, subject)?.ok_or(ExportError::NothingKnown)?;
 
     let mut selected = SelectedRecords::new();
     let mut concerned: BTreeMap<FeedId, (u64, u64)> = BTreeMap::new();
@@ -177,9 +180,9 @@ pub(super) fn export_within(
     };
 
     let checked = check::check(&bundle, None)?;
-    bundle.claim = Some(claim_of(&checked.decided, checked.taken.at));
-    if let DecisionSelector::AsOf(_) = wanted {
-        check_against_stored(ledger, subject, &bundle)?;
+    bundle.claim = Some(claim_of(&checked.decided, checked.verdict.taken.at));
+    if let DecisionSelector::AsOf(at) = wanted {
+        check_against_stored(ledger, subject, at, &bundle)?;
     }
 
     let bytes = file::seal(&bundle);
@@ -200,15 +203,13 @@ pub(super) fn export_within(
 fn check_against_stored(
     ledger: &dyn Ledger,
     subject: SubjectTag,
+    at: Time,
     bundle: &proto::Bundle,
 ) -> Result<(), ExportError> {
-    let stored = decision_of(ledger, subject)?;
-    let stored = stored.and_then(|row| row.consortium).unwrap_or_default();
-    let at = bundle
-        .moment
-        .as_ref()
-        .and_then(|moment| Time::from_micros(moment.at));
-    if bundle.claim.as_ref() == at.map(|at| claim_of(&stored, at)).as_ref() {
+    let stored = decision_of(ledger, subject)?
+        .and_then(|row| row.consortium)
+        .unwrap_or_default();
+    if bundle.claim == Some(claim_of(&stored, at)) {
         return Ok(());
     }
     let why = "the stored decision differs from the one that the evidence gives: try again, in case an update is in progress. If the error persists, run `interlock audit recompute`";
@@ -255,10 +256,10 @@ fn show_windows(
             .map(|(at, _)| *at)
             .collect();
         for sequence in concerned {
-            let Some(record) = record_at(ledger, *feed, sequence)? else {
+            let Some(record) = verified_at(ledger, *feed, sequence)? else {
                 continue;
             };
-            let header = record.verified()?.header().clone();
+            let header = record.header();
             let Some((quota, allowance)) = snapshot.charters.quota_at(*feed, header.time) else {
                 continue;
             };
@@ -273,10 +274,9 @@ fn show_windows(
                 .rev()
                 .take(usize::try_from(room.run).unwrap_or(usize::MAX))
             {
-                let Some(earlier) = record_at(ledger, *feed, below)? else {
+                let Some(earlier) = verified_at(ledger, *feed, below)? else {
                     break;
                 };
-                let earlier = earlier.verified()?;
                 if !records.contains_key(&below) {
                     bytes += earlier.signed().header.len() + 8;
                 }
@@ -373,15 +373,15 @@ fn feed_paths(
         return Ok(BTreeMap::new());
     }
     let mut leaves = Vec::new();
-    let end = index_key(feed, last);
-    let mut from = index_key(feed, 1);
-    loop {
-        let rows = ledger.range(Column::Index, &from, &end, 4_096)?;
-        let Some((key, _)) = rows.last() else { break };
-        from.clone_from(key);
-        from.push(0);
-        for (_, value) in &rows {
-            leaves.push(leaf_hash(&IndexRow::decode(value)?.id));
+    for page in pages(
+        ledger,
+        Column::Index,
+        index_key(feed, 1),
+        index_key(feed, last),
+        4_096,
+    ) {
+        for row in decode_all::<IndexRow>(&page?)? {
+            leaves.push(leaf_hash(&row.id));
         }
     }
     let indices: Vec<u64> = wanted.iter().map(|sequence| sequence - 1).collect();
@@ -409,7 +409,7 @@ fn statements_of(
         let rules = snapshot.charters.rules_at(header.time);
         let disputes_before = match Statement::decode(statement, rules, header.time) {
             Ok(Statement::Dispute(_)) => {
-                disputes_before(ledger, snapshot, record.position(*index))?
+                disputes_counted_before(ledger, &snapshot.charters, record.position(*index))?
             }
             _ => 0,
         };
@@ -423,14 +423,6 @@ fn statements_of(
         });
     }
     Ok(statements)
-}
-
-fn disputes_before(
-    ledger: &dyn Ledger,
-    snapshot: &Snapshot,
-    position: Position,
-) -> Result<u64, LedgerError> {
-    disputes_counted_before(ledger, &snapshot.charters, position)
 }
 
 /// The proofs of forks in the feeds concerned, up to the highest record concerned, and up to where
@@ -458,7 +450,7 @@ fn forks_of(
     Ok(proofs)
 }
 
-fn charter(signed: &interlock_rules::charter::SignedCharter) -> proto::Charter {
+fn charter(signed: &SignedCharter) -> proto::Charter {
     let signatures = signed
         .signatures
         .iter()

@@ -10,13 +10,12 @@ use interlock_record::{
 use interlock_rules::charter::{
     Charter, CharterSignature, Charters, MAX_CHARTER_BYTES, MAX_SIGNATURES, Role, SignedCharter,
 };
-use interlock_rules::timeline::Explanation;
 
 use super::evaluate::{self, BundleRow};
 use super::feeds::{self, FeedRecords, feed_id};
 use super::proto;
 use super::record_status::{FinalityCheck, check_hold_and_day};
-use super::verdict::{BundleStatement, DecidingEntry, DecisionMoment, VerifyError};
+use super::verdict::{BundleStatement, DecidingEntry, DecisionMoment, Verdict, VerifyError};
 use crate::ledger::rows::{ScopeRow, StatementRow, measure};
 use crate::replica::{ForkPoint, ForkPoints, frontier_digest};
 
@@ -26,16 +25,9 @@ pub(super) const KINDS: [(u32, &str); 3] = [(3, "ANNOUNCED"), (4, "EFFECTIVE"), 
 /// A bundle with everything checked except its claim, and the engine's result for it.
 #[derive(Debug)]
 pub(super) struct CheckedBundle {
-    pub charters: Charters,
-    pub subject: SubjectTag,
-    pub taken: DecisionMoment,
-    pub statements: Vec<BundleStatement>,
+    pub verdict: Verdict,
+    /// The decision in the form from which a claim is made.
     pub decided: ScopeRow,
-    pub explanation: Explanation,
-    pub forks: Vec<(FeedId, u64)>,
-    pub voids: Vec<(FeedId, u64)>,
-    pub signatures: u32,
-    pub on_its_word: Vec<String>,
 }
 
 /// The head of each feed at that moment.
@@ -94,11 +86,15 @@ pub(super) fn check(
             ineligible,
         })
         .collect();
-    Ok(CheckedBundle {
+    let verdict = Verdict {
+        consortium: found,
+        consortium_checked: expected.is_some(),
+        consortium_name: charters.newest().name.clone(),
+        charter_version: charters.newest().version,
         subject,
+        decided: evaluate::decided_as(&decided.scope, taken.at),
         taken,
         statements,
-        decided: decided.scope,
         explanation: decided.explanation,
         forks: forks
             .iter()
@@ -112,7 +108,10 @@ pub(super) fn check(
         voids,
         signatures,
         on_its_word,
-        charters,
+    };
+    Ok(CheckedBundle {
+        verdict,
+        decided: decided.scope,
     })
 }
 
@@ -365,16 +364,12 @@ fn statements(
                     continue;
                 }
 
-                let about = match &decoded {
-                    Statement::Flag(flag) => Some(flag.subject),
-                    Statement::Cure(cure) => Some(cure.subject),
-                    Statement::Receipt(receipt) => Some(receipt.subject),
-                    Statement::Erase(_) => {
-                        return Err(VerifyError::at(place, "a bundle cannot contain an erasure"));
-                    }
-                    _ => None,
-                };
-                if about.is_some_and(|about| about != subject) {
+                if matches!(decoded, Statement::Erase(_)) {
+                    return Err(VerifyError::at(place, "a bundle cannot contain an erasure"));
+                }
+                if !matches!(decoded, Statement::Activity(_))
+                    && decoded.subject().is_some_and(|about| about != subject)
+                {
                     return Err(VerifyError::at(place, "it is about somebody else"));
                 }
 
@@ -401,7 +396,6 @@ fn statements(
                     feed: line.feed,
                     sequence: *sequence,
                     is_dispute: matches!(decoded, Statement::Dispute(_)),
-                    time: header.time,
                 });
             }
 
@@ -427,7 +421,8 @@ fn statements(
 impl CheckedBundle {
     /// Checks that the decision matches the journal entry that the bundle names.
     pub(super) fn check_entry(&self) -> Result<(), VerifyError> {
-        let Some(entry) = &self.taken.entry else {
+        let taken = &self.verdict.taken;
+        let Some(entry) = &taken.entry else {
             return Ok(());
         };
         let scope = &self.decided;
@@ -438,9 +433,9 @@ impl CheckedBundle {
                     && (measure(step.from), measure(step.to)) == (entry.from, entry.to)
             }),
             "EFFECTIVE" => scope.in_force(at) == entry.to,
-            _ => scope.announced(self.taken.at) == entry.to,
+            _ => scope.announced(taken.at) == entry.to,
         };
-        if so && at <= self.taken.at {
+        if so && at <= taken.at {
             return Ok(());
         }
         let place = format!("journal entry {}", entry.entry);

@@ -3,14 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, Statement, VerifiedRecord};
+use interlock_record::{FeedId, MemberId, RecordId, Statement, VerifiedRecord};
 use interlock_rules::finality::{last_counted, needed, witnesses};
 
 use super::OptionalContent;
 use super::moment::Snapshot;
 use crate::ledger::rows::{IndexRow, SeenRow};
 use crate::ledger::{Ledger, LedgerError, index_key, row, seen_key};
-use crate::replica::{ForkPoints, SEEN_EVERY, default_seen_every, on_line, record_at};
+use crate::replica::{ForkPoints, SEEN_EVERY, default_seen_every, on_line, verified_at};
 
 /// The bytes that one `Seen` statement needs besides itself: signature, the header that it names,
 /// paths.
@@ -149,10 +149,7 @@ fn seen_of_other_branch(
         return Ok(None);
     };
     for mark in seen.heads.iter().filter(|mark| mark.sequence >= from) {
-        let source = FeedId {
-            member,
-            number: FeedNumber(mark.source),
-        };
+        let source = mark.source_feed(member);
         let Some(id) = RecordId::from_slice(&mark.id) else {
             continue;
         };
@@ -162,10 +159,9 @@ fn seen_of_other_branch(
             continue;
         }
 
-        let Some(row) = record_at(ledger, source, sequence)? else {
+        let Some(record) = verified_at(ledger, source, sequence)? else {
             continue;
         };
-        let record = row.verified()?;
         let rules = snapshot.charters.rules_at(record.header().time);
         let names_it = |statement: &Statement| match statement {
             Statement::Seen(seen) => seen
@@ -186,13 +182,12 @@ fn seen_of_other_branch(
             .had(feed, mark.sequence)
             .then_some((feed, mark.sequence));
         let names = place.into_iter().collect();
-        let group = group.to_owned();
         return Ok(Some(SelectedSeen {
             source,
             sequence,
             index,
             names,
-            group,
+            group: group.to_owned(),
             bytes: 0,
         }));
     }
@@ -216,10 +211,7 @@ fn candidates(
                 continue;
             };
             for mark in seen.heads {
-                let source = FeedId {
-                    member,
-                    number: FeedNumber(mark.source),
-                };
+                let source = mark.source_feed(member);
                 if snapshot.had(source, mark.source_sequence) {
                     places.insert((source, mark.source_sequence));
                 } else {
@@ -237,10 +229,9 @@ fn candidates(
             if !is_seen_counted(snapshot, source, sequence) {
                 continue;
             }
-            let Some(row) = record_at(ledger, source, sequence)? else {
+            let Some(record) = verified_at(ledger, source, sequence)? else {
                 continue;
             };
-            let record = row.verified()?;
             let group = &state.group;
 
             for (index, names, bytes) in seen_in(ledger, snapshot, &record, concerned, group)? {
@@ -250,13 +241,12 @@ fn candidates(
                 if !covered.insert(counted.map(|(feed, _)| *feed).collect()) {
                     continue;
                 }
-                let group = group.clone();
                 found.push(SelectedSeen {
                     source,
                     sequence,
                     index,
                     names,
-                    group,
+                    group: group.clone(),
                     bytes,
                 });
             }

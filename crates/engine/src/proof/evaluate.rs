@@ -21,7 +21,6 @@ pub(super) struct BundleRow {
     pub feed: FeedId,
     pub sequence: u64,
     pub is_dispute: bool,
-    pub time: Time,
 }
 
 /// The result of evaluating the statements.
@@ -39,12 +38,12 @@ pub(super) fn decide(
     voids: &[(FeedId, u64)],
     at: Time,
 ) -> Result<Evaluated, LedgerError> {
-    let mut ledger = MemoryLedger::default();
+    let empty = MemoryLedger::default();
     let mut statements: Vec<StatementRow> = rows.iter().map(|row| row.stored.clone()).collect();
     statements.sort_by_key(|row| row.position);
     statements.dedup_by_key(|row| row.position);
 
-    let mut draft = Draft::new(&ledger);
+    let mut draft = Draft::new(&empty);
     for (feed, from) in voids {
         let head = FeedHead::empty().to_bytes();
         draft.put(
@@ -55,10 +54,8 @@ pub(super) fn decide(
             },
         );
     }
-    let changes = draft.into_changes();
-    ledger.commit(&changes);
 
-    let mut checked = check_eligibility(&ledger, charters, &statements)?;
+    let mut checked = check_eligibility(&draft, charters, &statements)?;
     let disputes = rows.iter().filter(|row| row.is_dispute);
     let before: BTreeMap<StatementId, u64> = disputes
         .map(|row| (row.stored.id, row.disputes_before))
@@ -99,8 +96,7 @@ pub(super) fn claim_of(scope: &ScopeRow, at: Time) -> proto::Claim {
             .cloned()
             .collect(),
     });
-    let effective = scope.effective.iter();
-    let effective = effective.map(|step| proto::Effective {
+    let effective = scope.effective.iter().map(|step| proto::Effective {
         at: step.at,
         measure: step.measure,
     });

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use interlock_record::{Digest, FeedId, RecordId, SubjectTag, Time};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
 
-use super::assemble::{DecisionSelector, ExportError};
+use super::assemble::ExportError;
 use super::proto;
 use crate::ledger::rows::{
     CharterRow, CountersRow, HeadRow, IndexRow, JournalFloorRow, JournalRow, JournaledStateRow,
@@ -35,43 +35,28 @@ pub(super) struct Snapshot {
     pub voids: BTreeMap<FeedId, u64>,
 }
 
-pub(super) fn snapshot(
+pub(super) fn current(
     ledger: &dyn Ledger,
     charters: &Charters,
-    subject: SubjectTag,
-    wanted: DecisionSelector,
+    at: Time,
 ) -> Result<Snapshot, ExportError> {
-    match wanted {
-        DecisionSelector::AsOf(at) => current(ledger, charters, at),
-        DecisionSelector::Entry(entry) => at_entry(ledger, charters, subject, entry),
-    }
-}
-
-fn current(ledger: &dyn Ledger, charters: &Charters, at: Time) -> Result<Snapshot, ExportError> {
-    let counters: Option<CountersRow> = row(ledger, MetaKey::Counters.bytes())?;
-    let arrivals = counters.unwrap_or_default().arrivals;
-    let heads = heads_at(ledger, arrivals)?;
-    let forks = ForkPoints::read(ledger, |_, _| true)?;
-    let voids = voids(ledger)?;
-    let moment = proto::Moment {
-        at: at.micros(),
-        arrivals,
-        ..proto::Moment::default()
-    };
-    let signed = signed(ledger, charters)?;
-    let charters = charters.clone();
+    let arrivals = CountersRow::read(ledger)?.arrivals;
     Ok(Snapshot {
-        moment,
-        heads,
-        charters,
-        signed,
-        forks,
-        voids,
+        moment: proto::Moment {
+            at: at.micros(),
+            arrivals,
+            ..proto::Moment::default()
+        },
+        heads: heads_at(ledger, arrivals)?,
+        forks: ForkPoints::read(ledger, |_, _| true)?,
+        voids: voids(ledger)?,
+        signed: signed(ledger, charters)?,
+        charters: charters.clone(),
     }
     .with_frontier())
 }
 
-fn at_entry(
+pub(super) fn at_entry(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
@@ -131,9 +116,11 @@ fn at_entry(
 
 impl Snapshot {
     fn with_frontier(mut self) -> Self {
-        let heads = self.heads.iter();
-        let heads = heads.map(|(feed, (sequence, id))| (*feed, *sequence, Some(*id)));
-        self.moment.frontier = frontier_digest(heads.clone()).0.to_vec();
+        let heads = self
+            .heads
+            .iter()
+            .map(|(feed, (sequence, id))| (*feed, *sequence, Some(*id)));
+        self.moment.frontier = frontier_digest(heads).0.to_vec();
         self.moment.heads = self
             .heads
             .iter()
@@ -176,8 +163,8 @@ fn heads_at(
         let Some(feed) = feed_of_key(&key) else {
             continue;
         };
-        let head = interlock_record::FeedHead::from_bytes(&HeadRow::decode(&value)?.head);
-        let head = head.map_or(0, |head| head.sequence);
+        let head = interlock_record::FeedHead::from_bytes(&HeadRow::decode(&value)?.head)
+            .map_or(0, |head| head.sequence);
 
         // The records up to `arrived` had arrived, those from `later` on had not.
         let mut arrived = 0;
@@ -296,9 +283,11 @@ fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>
             continue;
         }
         let row: Option<CharterRow> = row(ledger, &charter_key(charter.version, charter.id()))?;
-        let row = row.ok_or_else(|| LedgerError::Corrupt {
-            column: Column::Charters.name(),
-            what: format!("version {} is not there", charter.version),
+        let row = row.ok_or_else(|| {
+            LedgerError::corrupt(
+                Column::Charters,
+                format!("version {} is not there", charter.version),
+            )
         })?;
         let mut signed = row.signed()?;
         signed

@@ -14,8 +14,8 @@ use crate::ledger::rows::{
     EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
 };
 use crate::ledger::{
-    Column, Ledger, LedgerError, MemoryLedger, RowChange, decision_of, evidence_of, feed_of_key,
-    number_key, number_of_key,
+    Column, KEYS_END, Ledger, LedgerError, MemoryLedger, RowChange, decision_of, evidence_of,
+    feed_of_key, number_key, number_of_key, pages,
 };
 use crate::replica::{Input, Replica, corrupt_charter, signed_charters};
 
@@ -81,7 +81,7 @@ pub fn recompute(
     first: Charter,
     now: Time,
 ) -> Result<Recomputed, LedgerError> {
-    let feeds = first.members.iter().filter_map(|(member, state)| {
+    let feed = first.members.iter().find_map(|(member, state)| {
         let number = state.feeds.keys().next()?;
         Some(FeedId {
             member: *member,
@@ -89,19 +89,18 @@ pub fn recompute(
         })
     });
     // Any member's view will do. Without a feed there are no records.
-    let Some(feed) = feeds.into_iter().next() else {
+    let Some(feed) = feed else {
         return Ok(Recomputed::default());
     };
 
     let replica = Replica::reader(&*fresh, Charters::first(first), feed)?;
-    let damaged = Recomputed::default();
     let mut recomputation = Recomputation {
         ledger,
         replica,
         fresh,
         now,
         read_through: 0,
-        damaged,
+        damaged: Recomputed::default(),
     };
     recomputation.begin()?;
 
@@ -130,8 +129,7 @@ struct Recomputation<'a> {
 }
 
 impl Recomputation<'_> {
-    fn step(&mut self, inputs: Vec<Input>) -> Result<(), LedgerError> {
-        let mut inputs = inputs;
+    fn step(&mut self, mut inputs: Vec<Input>) -> Result<(), LedgerError> {
         loop {
             let step = self
                 .replica
@@ -176,14 +174,10 @@ impl Recomputation<'_> {
         for (_, value) in self.ledger.all(Column::Forks)? {
             let proof = interlock_record::ForkProof::decode(&ForkRow::decode(&value)?.proof);
             let Ok(proof) = proof else { continue };
-            let key = proof
-                .feed()
-                .ok()
-                .and_then(|feed| self.replica.charters().feed(feed));
-            let Some(key) = key.map(|named| named.key) else {
-                continue;
-            };
-            if let Ok(fork) = proof.verify(&consortium, &key) {
+            if let Ok(feed) = proof.feed()
+                && let Some(named) = self.replica.charters().feed(feed)
+                && let Ok(fork) = proof.verify(&consortium, &named.key)
+            {
                 let from = fork.feed().member;
                 self.step(vec![Input::Forks {
                     from,
@@ -197,8 +191,7 @@ impl Recomputation<'_> {
     /// Accepts the records of the log that are new; then, if a feed follows another branch than the
     /// ledger's, the whole log once more.
     fn catch_up(&mut self) -> Result<(), LedgerError> {
-        let new = self.read_through;
-        self.accept_from(new)?;
+        self.accept_from(self.read_through)?;
         for _ in 1..MAX_PASSES {
             if self.heads_differ()?.is_empty() {
                 return Ok(());
@@ -209,16 +202,14 @@ impl Recomputation<'_> {
     }
 
     fn accept_from(&mut self, after: u64) -> Result<(), LedgerError> {
-        let mut from = number_key(after + 1);
-        loop {
-            let rows = self
-                .ledger
-                .range_from(Column::Log, &from, MAX_RECORDS_A_STEP)?;
-            let Some((last, _)) = rows.last() else {
-                return Ok(());
-            };
-            from.clone_from(last);
-            from.push(0);
+        for page in pages(
+            self.ledger,
+            Column::Log,
+            number_key(after + 1),
+            KEYS_END.to_vec(),
+            MAX_RECORDS_A_STEP,
+        ) {
+            let rows = page?;
 
             let mut inputs = Vec::with_capacity(rows.len());
             for (key, value) in &rows {
@@ -226,9 +217,8 @@ impl Recomputation<'_> {
                 match self.verified(&LogRow::decode(value)?) {
                     Ok(record) => {
                         self.now = self.now.max(record.header().time);
-                        let from = record.header().feed.member;
                         inputs.push(Input::Records {
-                            from,
+                            from: record.header().feed.member,
                             records: vec![record],
                         });
                     }
@@ -243,6 +233,7 @@ impl Recomputation<'_> {
 
             self.step(inputs)?;
         }
+        Ok(())
     }
 
     fn verified(&self, row: &LogRow) -> Result<VerifiedRecord, String> {
@@ -276,12 +267,10 @@ impl Recomputation<'_> {
             let kept = head.ok().unwrap_or_default();
             let recomputed = self.replica.heads().get(&feed).cloned().unwrap_or_default();
             if kept != recomputed {
-                let kept = kept.sequence;
-                let recomputed = recomputed.sequence;
                 differ.push(Difference::Head {
                     feed,
-                    kept,
-                    recomputed,
+                    kept: kept.sequence,
+                    recomputed: recomputed.sequence,
                 });
             }
         }

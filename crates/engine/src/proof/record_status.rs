@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{FeedId, FeedNumber, MAX_STATEMENTS, Position, Span};
+use interlock_record::{FeedId, MAX_STATEMENTS, Position, Span};
 use interlock_rules::breaker::{self, Window};
 use interlock_rules::charter::{Charters, day_of};
 use interlock_rules::finality::{NamedHeights, last_counted, needed, other_groups};
@@ -120,14 +120,12 @@ impl<'a> FinalityCheck<'a> {
         heads: &Heads,
         seen: Vec<SeenAt>,
     ) -> Self {
-        let named = BTreeMap::new();
-        let against = BTreeMap::new();
         let mut check = Self {
             charters,
             lines,
             forks,
-            named,
-            against,
+            named: BTreeMap::new(),
+            against: BTreeMap::new(),
         };
 
         for SeenAt {
@@ -198,7 +196,7 @@ impl<'a> FinalityCheck<'a> {
     pub(super) fn seen_by(&self, position: &Position) -> Countersigned {
         let feed = FeedId {
             member: position.member,
-            number: FeedNumber(position.feed.0),
+            number: position.feed,
         };
         let line = self.lines.get(&feed);
         let record = line.and_then(|line| line.records.get(&position.sequence));
@@ -230,7 +228,10 @@ impl<'a> FinalityCheck<'a> {
             self.check_line(line, top, rows, on_its_word)?;
         }
         for row in rows.iter().filter(|row| row.is_dispute) {
-            let most = self.charters.limits_at(row.time).disputes_a_day;
+            let most = self
+                .charters
+                .limits_at(row.stored.position.time)
+                .disputes_a_day;
             if at_most(row.sequence) > most {
                 on_its_word.push(format!(
                     "{} #{}: {} disputes of its member before it that day, of {most} that count",

@@ -5,7 +5,7 @@ use interlock_record::{
 };
 use interlock_rules::timeline::Explanation;
 
-use super::evaluate::{claim_of, decided_as};
+use super::evaluate::claim_of;
 use super::{check, file};
 use crate::replica::Ineligible;
 
@@ -180,32 +180,15 @@ pub fn verify(bytes: &[u8], expected: Option<ConsortiumId>) -> Result<Verdict, V
     let bundle = file::open(bytes)?;
     let checked = check::check(&bundle, expected)?;
 
-    let decided = &checked.decided;
     let Some(claim) = &bundle.claim else {
         return Err(VerifyError::at("claim", "it is missing"));
     };
-    if *claim != claim_of(decided, checked.taken.at) {
+    if *claim != claim_of(&checked.decided, checked.verdict.taken.at) {
         return Err(VerifyError::at(
             "claim",
             "the statements do not lead to the claimed decision",
         ));
     }
     checked.check_entry()?;
-
-    let newest = checked.charters.newest();
-    Ok(Verdict {
-        consortium: checked.charters.consortium(),
-        consortium_checked: expected.is_some(),
-        consortium_name: newest.name.clone(),
-        charter_version: newest.version,
-        subject: checked.subject,
-        decided: decided_as(decided, checked.taken.at),
-        taken: checked.taken,
-        statements: checked.statements,
-        explanation: checked.explanation,
-        forks: checked.forks,
-        voids: checked.voids,
-        signatures: checked.signatures,
-        on_its_word: checked.on_its_word,
-    })
+    Ok(checked.verdict)
 }

@@ -68,8 +68,8 @@ pub use step::clock::{
     CLOCK_MARGIN, ClockEvidence, ClockSample, ClockState, ClockStatus, JUMP_DOUBTED, LastFrames,
     MAX_ROUND_TRIP, MAX_SET_BACK, MIN_GROUPS_AGAINST, SET_BACK_DOUBTED, UNCERTAIN_PATIENCE,
 };
-pub(crate) use step::heads::on_line;
 pub use step::heads::{frontier_digest, head_of, record_at};
+pub(crate) use step::heads::{on_line, verified_at};
 pub use step::interface::{
     ActRequest, Action, BatchLimits, BrakeAnswered, BrakeState, ContentAnswer, CountedLoan,
     CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, CustomersChanged,
@@ -338,8 +338,9 @@ impl Replica {
                 let own = records
                     .iter()
                     .filter(|record| record.header().feed == feeds.own);
-                let latest = own.max_by_key(|record| record.header().sequence);
-                let latest = latest.map(VerifiedHeader::from);
+                let latest = own
+                    .max_by_key(|record| record.header().sequence)
+                    .map(VerifiedHeader::from);
                 feeds.receive_records(from, records, work)?;
                 // It may have to wait, for its time or for records before it.
                 publisher.receive_signed_headers(from, latest.as_slice(), feeds, work)?;
@@ -398,9 +399,12 @@ impl Replica {
             Input::BackedUp { backup, records } => {
                 work.events
                     .push(JournalEvent::BackupMade { backup, records });
-                let made_at = work.now.micros();
-                work.draft
-                    .put(LastBackupRow::KEY.to_vec(), &LastBackupRow { made_at });
+                work.draft.put(
+                    LastBackupRow::KEY.to_vec(),
+                    &LastBackupRow {
+                        made_at: work.now.micros(),
+                    },
+                );
             }
             Input::RefusedReports(refused) => {
                 RefusalsRow::add(&refused, work.now, &mut work.draft)?;

@@ -124,12 +124,12 @@ impl Replica {
 
     /// The verdict on this node's clock.
     pub const fn clock(&self) -> ClockStatus {
-        self.feeds.clock.status()
+        self.feeds.clock.status
     }
 
     /// The time by which the replica goes when this node's clock shows `clock`.
     pub fn time(&self, clock: Time) -> Time {
-        self.feeds.clock.status().time(clock)
+        self.feeds.clock.status.time(clock)
     }
 
     /// Only data that had expired by this time may be destroyed. `clock` is that of the last step.

@@ -3,8 +3,8 @@
 use interlock_record::{SubjectTag, Time};
 use prost::Message;
 
-use super::{ActRow, LoanIdentifierRow, StoredRow};
-use crate::ledger::{APPROVALS, Column, Ledger, LedgerError, approval_key, row};
+use super::{ActRow, LoanIdentifierRow};
+use crate::ledger::{APPROVALS, Ledger, LedgerError, approval_key, row, rows_under};
 
 /// A request for approval. It exists until it is approved, rejected or expired.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -91,10 +91,7 @@ impl ApprovalRow {
 
     /// All requests, including expired ones that have not been removed yet.
     pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.prefix(Column::Meta, APPROVALS)?;
-        rows.iter()
-            .map(|(_, value)| <Self as StoredRow>::decode(value))
-            .collect()
+        rows_under(ledger, APPROVALS)
     }
 
     pub(crate) const fn is_expired(&self, now: Time) -> bool {

@@ -4,8 +4,8 @@ use interlock_record::{SubjectTag, Time};
 use interlock_types::loans::LoanState;
 use prost::Message;
 
-use super::{CustomerRow, LoanIdentifierRow, StoredRow};
-use crate::ledger::{Column, Ledger, LedgerError, row};
+use super::{CustomerRow, LoanIdentifierRow};
+use crate::ledger::{Ledger, LedgerError, row, rows_under};
 
 /// The key prefix in the column `meta`.
 const PREFIX: &[u8] = b"pending-change/";
@@ -221,12 +221,9 @@ impl PendingChangeRow {
     /// # Errors
     /// [`LedgerError`].
     pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.prefix(Column::Meta, PREFIX)?;
-        let rows = rows
-            .iter()
-            .map(|(_, value)| <Self as StoredRow>::decode(value));
-        rows.filter(|row| row.as_ref().map_or(true, |it| it.is_pending(now)))
-            .collect()
+        let mut rows = rows_under::<Self>(ledger, PREFIX)?;
+        rows.retain(|it| it.is_pending(now));
+        Ok(rows)
     }
 
     /// The tags that it concerns.

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
 use sha2::{Digest as _, Sha256};
 
-use super::{StoredRow as _, measure};
-use crate::ledger::{CHECKS, Column, Ledger, LedgerError, end_of_prefix};
+use super::measure;
+use crate::ledger::{CHECKS, Column, Ledger, LedgerError, decode_all, end_of_prefix, rows_under};
 
 /// A page has this many rows, and the remaining ones of its last tag.
 const ROWS_PER_PAGE: usize = 512;
@@ -177,8 +177,7 @@ impl CheckRow {
     /// # Errors
     /// [`LedgerError`].
     pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.prefix(Column::Retention, &[CHECKS, tag].concat())?;
-        rows.iter().map(|(_, value)| Self::decode(value)).collect()
+        rows_under(ledger, &[CHECKS, tag].concat())
     }
 
     /// The [current](Self::current) checks under these tags, including those in `unwritten`.
@@ -252,8 +251,7 @@ impl CheckPage {
         let end = end_of_prefix(CHECKS);
         let rows = ledger.range(Column::Retention, &start, &end, ROWS_PER_PAGE)?;
         let mut page = Self::default();
-        for (_, value) in &rows {
-            let row = CheckRow::decode(value)?;
+        for row in decode_all::<CheckRow>(&rows)? {
             page.tags.entry(row.subject.clone()).or_default().push(row);
         }
         if rows.len() == ROWS_PER_PAGE

@@ -116,11 +116,9 @@ impl CustomerCountsRow {
         if let Some(cohort) = self.cohort_of(customer) {
             cohort.count += 1;
         } else if !customer.peppers.is_empty() {
-            let epoch = customer.epoch;
-            let peppers = customer.peppers.clone();
             self.cohorts.push(CohortRow {
-                epoch,
-                peppers,
+                epoch: customer.epoch,
+                peppers: customer.peppers.clone(),
                 count: 1,
             });
         }

@@ -178,19 +178,12 @@ impl ScopeRow {
 
     /// The last change of the announced measure up to `at`.
     pub fn latest(&self, at: Time) -> Option<&TransitionRow> {
-        self.transitions
-            .iter()
-            .rev()
-            .find(|step| step.at <= at.micros())
+        self.transitions.iter().rfind(|step| step.at <= at.micros())
     }
 
     /// The measure in force at `at`.
     pub fn in_force(&self, at: Time) -> Measure {
-        let step = self
-            .effective
-            .iter()
-            .rev()
-            .find(|step| step.at <= at.micros());
+        let step = self.effective.iter().rfind(|step| step.at <= at.micros());
         step.map_or(Measure::None, |step| measure(step.measure))
     }
 

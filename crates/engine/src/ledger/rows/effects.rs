@@ -6,8 +6,7 @@ use interlock_record::{Measure, Time};
 use interlock_types::effects::EffectRow;
 use prost::Message;
 
-use super::StoredRow;
-use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix};
+use crate::ledger::{Column, Ledger, LedgerError, decode_all, end_of_prefix, pages};
 use crate::local::LEAST_GUARDED;
 
 /// How many links are read at once. Each has the tags of one batch.
@@ -98,24 +97,21 @@ impl AuditLinkRow {
         names: impl Iterator<Item = [u8; 32]>,
     ) -> Result<BTreeSet<u64>, LedgerError> {
         let wanted: Vec<_> = names.map(Self::prefix).collect();
-        let mut from = Self::PREFIX.to_vec();
         let end = end_of_prefix(Self::PREFIX);
         let mut ids = BTreeSet::new();
-        loop {
-            let rows = ledger.range(Column::Meta, &from, &end, LINKS_PER_PAGE)?;
-            let Some((last, _)) = rows.last() else {
-                return Ok(ids);
-            };
-            from = [last, &[0][..]].concat();
-            for (_, value) in &rows {
-                let row = <Self as StoredRow>::decode(value)?;
-                ids.extend(
-                    wanted
-                        .iter()
-                        .any(|it| row.prefixes.contains(it))
-                        .then_some(row.id),
-                );
+        for page in pages(
+            ledger,
+            Column::Meta,
+            Self::PREFIX.to_vec(),
+            end,
+            LINKS_PER_PAGE,
+        ) {
+            for row in decode_all::<Self>(&page?)? {
+                if wanted.iter().any(|it| row.prefixes.contains(it)) {
+                    ids.insert(row.id);
+                }
             }
         }
+        Ok(ids)
     }
 }

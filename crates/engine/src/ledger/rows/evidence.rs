@@ -4,9 +4,9 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag};
 use interlock_rules::evidence::PositionedStatement;
 
+use super::StoredRow;
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
-use super::{StoredRow, corrupt};
 use crate::ledger::{Column, LedgerError};
 
 /// An accepted statement and its position.
@@ -69,8 +69,9 @@ impl StatementRow {
     /// # Errors
     /// [`LedgerError::Corrupt`].
     pub fn placed(&self) -> Result<PositionedStatement, LedgerError> {
-        let statement = Statement::reread(&self.statement)
-            .ok_or_else(|| corrupt(Column::Evidence, &"a statement that does not decode"))?;
+        let statement = Statement::reread(&self.statement).ok_or_else(|| {
+            LedgerError::corrupt(Column::Evidence, "a statement that does not decode")
+        })?;
         Ok(PositionedStatement {
             position: self.position,
             id: self.id,
@@ -94,7 +95,7 @@ impl StatementRow {
         let mut from = Reader::new(bytes);
         match Self::read(None, &mut from) {
             Some(row) if from.is_empty() => Ok(row),
-            _ => Err(corrupt(column, &"no statement")),
+            _ => Err(LedgerError::corrupt(column, "no statement")),
         }
     }
 
@@ -191,7 +192,7 @@ fn read_all(
     let mut statements = Vec::new();
     while !from.is_empty() {
         let row = StatementRow::read(subject, &mut from);
-        statements.push(row.ok_or_else(|| corrupt(column, &"no statement"))?);
+        statements.push(row.ok_or_else(|| LedgerError::corrupt(column, "no statement"))?);
     }
     Ok(statements)
 }
@@ -220,7 +221,9 @@ impl EvidenceRow {
         let mut from = Reader::new(bytes);
         while !from.is_empty() {
             let other = StatementRow::skip(&mut from);
-            if other.ok_or_else(|| corrupt(Column::Evidence, &"no statement"))? == position {
+            if other.ok_or_else(|| LedgerError::corrupt(Column::Evidence, "no statement"))?
+                == position
+            {
                 return Ok(true);
             }
         }
@@ -249,8 +252,8 @@ impl EvidenceRow {
         let mut from = Reader::new(&bytes);
         let mut place = 0;
         while !from.is_empty() {
-            let other = StatementRow::skip(&mut from);
-            let other = other.ok_or_else(|| corrupt(Column::Evidence, &"no statement"))?;
+            let other = StatementRow::skip(&mut from)
+                .ok_or_else(|| LedgerError::corrupt(Column::Evidence, "no statement"))?;
             if other == row.position {
                 return Ok(None);
             }
@@ -309,7 +312,7 @@ impl StoredRow for ErasureRow {
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         let (done, erases) = bytes
             .split_first()
-            .ok_or_else(|| corrupt(Self::COLUMN, &"an empty row"))?;
+            .ok_or_else(|| LedgerError::corrupt(Self::COLUMN, "an empty row"))?;
         Ok(Self {
             erases: read_all(Self::COLUMN, erases, None)?,
             done: *done != 0,
@@ -342,7 +345,7 @@ impl StoredRow for DisputeDayRow {
         let dispute = StatementRow::read(None, &mut from);
         match (subject, dispute) {
             (Some(subject), Some(dispute)) if from.is_empty() => Ok(Self { dispute, subject }),
-            _ => Err(corrupt(Self::COLUMN, &"no dispute")),
+            _ => Err(LedgerError::corrupt(Self::COLUMN, "no dispute")),
         }
     }
 }

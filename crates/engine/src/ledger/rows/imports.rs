@@ -3,8 +3,7 @@
 use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
 use prost::{Enumeration, Message};
 
-use super::StoredRow;
-use crate::ledger::{Column, Ledger, LedgerError, end_of_prefix, row};
+use crate::ledger::{Column, Ledger, LedgerError, decode_all, end_of_prefix, row};
 
 const PREFIX: &[u8] = b"import/";
 
@@ -121,9 +120,7 @@ impl ImportRow {
             &end_of_prefix(PREFIX),
             limit,
         )?;
-        rows.iter()
-            .map(|(_, value)| <Self as StoredRow>::decode(value))
-            .collect()
+        decode_all(&rows)
     }
 
     /// Whether this is a later import of exactly the same rows, which is undone with the original.
@@ -137,11 +134,9 @@ impl ImportRow {
     /// [`LedgerError`].
     pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
         let rows = ledger.range(Column::Meta, PREFIX, &Self::key(self.id), usize::MAX)?;
-        let later = rows
-            .iter()
-            .map(|(_, value)| <Self as StoredRow>::decode(value));
-        let differs = |it: &Self| !it.is_repeat_of(self);
-        later.filter(|it| !it.as_ref().is_ok_and(differs)).collect()
+        let mut later = decode_all::<Self>(&rows)?;
+        later.retain(|it| it.is_repeat_of(self));
+        Ok(later)
     }
 
     /// Whether an earlier import of exactly the same rows has been undone since this one began.

@@ -2,6 +2,8 @@
 
 use prost::Message;
 
+use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+
 /// One journal entry, or several: one for each of several statements of a record, or a batch of changed
 /// measures. Which fields are set depends on the kind.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -210,6 +212,16 @@ pub struct CountersRow {
     /// When the last equivocation became known, in µs. A stored row may lack it even then.
     #[prost(sint64, optional, tag = "45")]
     pub last_equivocation_at: Option<i64>,
+}
+
+impl CountersRow {
+    /// The stored counters, or zeros in a new ledger.
+    ///
+    /// # Errors
+    /// If the ledger cannot be read.
+    pub fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+        Ok(row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default())
+    }
 }
 
 /// How many subjects have which announced measure.

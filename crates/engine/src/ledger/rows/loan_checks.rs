@@ -6,8 +6,10 @@ use std::cmp::Reverse;
 use interlock_record::{Span, StatementId, Time};
 use sha2::{Digest as _, Sha256};
 
-use super::{CheckRow, CheckSummary, LoanRow, StoredRow as _};
-use crate::ledger::{Column, LOAN_CHECKS, Ledger, LedgerError, end_of_prefix, loan_key, row};
+use super::{CheckRow, CheckSummary, LoanRow};
+use crate::ledger::{
+    Column, LOAN_CHECKS, Ledger, LedgerError, decode_all, end_of_prefix, loan_key, row, rows_under,
+};
 use crate::local::IdentifierTags;
 
 /// How long before a loan's grant its check may be.
@@ -181,8 +183,7 @@ impl LoanCheckRow {
     /// # Errors
     /// [`LedgerError`].
     pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.prefix(Column::Retention, &[LOAN_CHECKS, tag].concat())?;
-        rows.iter().map(|(_, value)| Self::decode(value)).collect()
+        rows_under(ledger, &[LOAN_CHECKS, tag].concat())
     }
 
     /// Some summaries from a key on, and the key at which the next page starts.
@@ -193,20 +194,15 @@ impl LoanCheckRow {
         ledger: &dyn Ledger,
         from: &[u8],
     ) -> Result<(Vec<Self>, Option<Vec<u8>>), LedgerError> {
-        let rows = ledger.range(
+        let mut rows = ledger.range(
             Column::Retention,
             from,
             &end_of_prefix(LOAN_CHECKS),
             ROWS_PER_PAGE + 1,
         )?;
-        let page = rows
-            .iter()
-            .take(ROWS_PER_PAGE)
-            .map(|(_, value)| Self::decode(value));
-        Ok((
-            page.collect::<Result<_, _>>()?,
-            rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone()),
-        ))
+        let next = rows.get(ROWS_PER_PAGE).map(|(key, _)| key.clone());
+        rows.truncate(ROWS_PER_PAGE);
+        Ok((decode_all(&rows)?, next))
     }
 
     /// The one or two checks that it keeps, the older first.

@@ -348,6 +348,11 @@ impl LoanRow {
             .collect()
     }
 
+    /// The tags of all the borrower's identifiers, under every pepper.
+    pub(crate) fn borrower_tags(&self) -> Vec<SubjectTag> {
+        self.borrower().into_iter().flat_map(|it| it.all).collect()
+    }
+
     /// Whether the loan has a current state. It has none if it was only back-filled.
     pub const fn has_latest(&self) -> bool {
         self.latest.as_of != i64::MIN

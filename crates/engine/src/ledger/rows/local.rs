@@ -304,18 +304,13 @@ impl StoredRow for SealedRow {
     }
 
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
-        let split = bytes.split_at_checked(32);
-        split
-            .and_then(|(hash, entry)| {
-                Some(Self {
-                    hash: Digest::from_slice(hash)?,
-                    entry: entry.to_vec(),
-                })
-            })
-            .ok_or_else(|| LedgerError::Corrupt {
-                column: Column::Audit.name(),
-                what: "an entry without its hash".to_owned(),
-            })
+        let (hash, entry) = bytes
+            .split_first_chunk()
+            .ok_or_else(|| LedgerError::corrupt(Column::Audit, "an entry without its hash"))?;
+        Ok(Self {
+            hash: Digest(*hash),
+            entry: entry.to_vec(),
+        })
     }
 }
 

@@ -163,7 +163,6 @@ impl QueuedItem {
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         let row = OutboxItem::decode(bytes).ok()?;
-        let queued_at = row.queued_at;
         let write = match row {
             // An update may have `loan` too, so it is matched first.
             OutboxItem {
@@ -213,7 +212,10 @@ impl QueuedItem {
             _ if row.entry.is_empty() => QueuedWrite::Placeholder,
             OutboxItem { entry, import, .. } => QueuedWrite::Barrier { entry, import },
         };
-        Some(Self { write, queued_at })
+        Some(Self {
+            write,
+            queued_at: row.queued_at,
+        })
     }
 }
 

@@ -4,7 +4,7 @@ use interlock_record::{SignedRecord, StoredEntry, VerifiedRecord};
 use prost::Message;
 use prost::encoding::{DecodeContext, decode_key, decode_varint, skip_field};
 
-use super::{COMPACT, corrupt, packed};
+use super::{COMPACT, packed};
 use crate::ledger::{Column, LedgerError};
 
 /// A record as it arrived.
@@ -43,7 +43,7 @@ impl LogRow {
     pub fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
         SignedRecord::decode(&self.record)
             .and_then(VerifiedRecord::from_trusted_store)
-            .map_err(|error| corrupt(Column::Log, &error))
+            .map_err(|error| LedgerError::corrupt(Column::Log, error))
     }
 }
 
@@ -57,12 +57,12 @@ impl EncodedLogRow {
         };
         packed::unpack(rest)
             .map(Self)
-            .ok_or_else(|| corrupt(Column::Log, &"a malformed compact row"))
+            .ok_or_else(|| LedgerError::corrupt(Column::Log, "a malformed compact row"))
     }
 
     /// A statement's entry, and its element of [`LogRow::cases`], which is empty if there is none.
     pub(crate) fn entry(&self, index: u32) -> Result<Option<(StoredEntry, Vec<u8>)>, LedgerError> {
-        let damaged = |error| corrupt(Column::Log, &error);
+        let damaged = |error| LedgerError::corrupt(Column::Log, error);
         let mut rest = &self.0[..];
         let mut record = &[][..];
         let mut case = &[][..];
@@ -80,13 +80,13 @@ impl EncodedLogRow {
         }
         let entry = StoredEntry::from_trusted_store(record, index);
         Ok(entry
-            .map_err(|error| corrupt(Column::Log, &error))?
+            .map_err(|error| LedgerError::corrupt(Column::Log, error))?
             .map(|it| (it, case.to_vec())))
     }
 
     pub(crate) fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
         LogRow::decode(&self.0[..])
-            .map_err(|error| corrupt(Column::Log, &error))?
+            .map_err(|error| LedgerError::corrupt(Column::Log, error))?
             .verified()
     }
 }

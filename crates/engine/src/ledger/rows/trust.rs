@@ -1,5 +1,6 @@
 //! Rows about charters, what members have seen, and content that is missing.
 
+use interlock_record::{FeedId, FeedNumber, MemberId};
 use prost::Message;
 
 /// A charter version and who signed it.
@@ -84,6 +85,16 @@ pub struct SeenMark {
     /// The running number of the heads that `source` has named of this feed, from 1.
     #[prost(uint64, tag = "5")]
     pub number: u64,
+}
+
+impl SeenMark {
+    /// The feed in which `member` named this head.
+    pub(crate) const fn source_feed(&self, member: MemberId) -> FeedId {
+        FeedId {
+            member,
+            number: FeedNumber(self.source),
+        }
+    }
 }
 
 /// A statement whose content is missing.

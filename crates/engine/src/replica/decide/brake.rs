@@ -8,12 +8,10 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Measure, Span, SubjectTag, Time};
 
-use crate::ledger::rows::{
-    ActRow, BrakeRow, BrakeWindowRow, CustomerRow, LocalRow, ScopeRow, StoredRow as _,
-};
+use crate::ledger::rows::{ActRow, BrakeRow, BrakeWindowRow, CustomerRow, LocalRow, ScopeRow};
 use crate::ledger::{
     BRAKE_WINDOW, Column, Ledger, LedgerError, MetaKey, brake_window_key, braked_key, customer_key,
-    row,
+    row, rows_under,
 };
 use crate::local::{Applied, AppliedReason, BrakeSettings, LEAST_BRAKED};
 use crate::replica::step::interface::BrakeState;
@@ -55,8 +53,7 @@ impl Brake {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let row = row::<BrakeRow>(ledger, MetaKey::Brake.bytes())?.unwrap_or_default();
         let mut window = BTreeMap::new();
-        for (_, value) in ledger.prefix(Column::Meta, BRAKE_WINDOW)? {
-            let BrakeWindowRow { at, customers } = BrakeWindowRow::decode(&value)?;
+        for BrakeWindowRow { at, customers } in rows_under(ledger, BRAKE_WINDOW)? {
             window.extend(Time::from_micros(at).map(|at| (at, customers)));
         }
         Ok(Self { row, window })

@@ -12,7 +12,7 @@ use interlock_record::{
     Digest, FeedId, Measure, MemberId, Position, Reason, Span, Statement, StatementId, SubjectTag,
     Time,
 };
-use interlock_rules::evidence::{Evidence, Ids, PositionedStatement, assemble};
+use interlock_rules::evidence::{Evidence, Ids, PositionedStatement};
 use interlock_rules::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_after};
 
 use crate::ledger::rows::{LocalRow, ScopeRow, StatementRow};
@@ -94,13 +94,7 @@ impl Checkpoints {
             && !has_simulated_flags(subject, draft)?
             && checkpoint.add(added, eligibility)?
         {
-            let statements = std::mem::take(&mut checkpoint.statements);
-            let (evidence, ids) = assemble(&statements);
-            let evidence = SubjectEvidence {
-                statements,
-                evidence,
-                ids,
-            };
+            let evidence = SubjectEvidence::of(std::mem::take(&mut checkpoint.statements));
             return Ok(Known {
                 evidence,
                 checkpoint: Some(checkpoint),

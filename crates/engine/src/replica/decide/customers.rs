@@ -10,8 +10,8 @@ use interlock_rules::policy::Schedule;
 use crate::ledger::rows::{
     CustomerCountsRow, CustomerRow, EffectiveRow, LocalRow, StoredRow as _, measure,
 };
-use crate::ledger::{CUSTOMERS, Column, Ledger, LedgerError, customer_key, end_of_prefix};
-use crate::local::{AppliedReason, ApplyInputs, Mode, Profile, TagRows};
+use crate::ledger::{CUSTOMERS, Column, Ledger, LedgerError, customer_key, end_of_prefix, pages};
+use crate::local::{AppliedReason, ApplyInputs, Profile, TagRows};
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;
@@ -31,19 +31,11 @@ impl Decisions {
             return Ok(());
         }
         let mut counts = CustomerCountsRow::default();
-        let mut from = CUSTOMERS.to_vec();
-        loop {
-            let rows = ledger.range(
-                Column::Local,
-                &from,
-                &end_of_prefix(CUSTOMERS),
-                RECOUNT_PAGE,
-            )?;
-            for (_, value) in &rows {
-                counts.add(&CustomerRow::decode(value)?);
+        let end = end_of_prefix(CUSTOMERS);
+        for page in pages(ledger, Column::Local, CUSTOMERS.to_vec(), end, RECOUNT_PAGE) {
+            for (_, value) in page? {
+                counts.add(&CustomerRow::decode(&value)?);
             }
-            let Some((last, _)) = rows.last() else { break };
-            from = [last.as_slice(), &[0]].concat();
         }
         self.customers.cohorts = counts.cohorts;
         Ok(())
@@ -62,18 +54,13 @@ impl Decisions {
 
         let now = work.now;
         let policies = self.own_policies(charters);
-        let mode = self.settings.mode;
-        let apply = |rows: &TagRows, local: &LocalRow| match mode {
-            Mode::Real => {
-                ApplyInputs {
-                    scope: rows.scope(),
-                    policies: &policies,
-                    local,
-                }
-                .apply(now)
-                .measure
-            }
-            Mode::Simulated => Measure::None,
+        let apply = |rows: &TagRows, local: &LocalRow| {
+            let ground = ApplyInputs {
+                scope: rows.scope(),
+                policies: &policies,
+                local,
+            };
+            self.applied(&ground, now).measure
         };
 
         for reference in touched {

@@ -137,11 +137,7 @@ impl DecisionDiff {
 
         let now_is = new.in_force(now);
         if now_is != last {
-            let since = new
-                .effective
-                .iter()
-                .rev()
-                .find(|step| step.at <= now.micros());
+            let since = new.effective.iter().rfind(|step| step.at <= now.micros());
             let at = since.map_or(now.micros(), |step| step.at);
             self.append_effective_change(own, last, now_is, at, new, events);
         }
@@ -156,8 +152,9 @@ impl DecisionDiff {
         new: &ScopeRow,
         events: &mut Vec<JournalEvent>,
     ) {
-        let because = Time::from_micros(at).and_then(|at| new.latest(at));
-        let because = because.map_or_default(|step| ids(&step.because));
+        let because = Time::from_micros(at)
+            .and_then(|at| new.latest(at))
+            .map_or_default(|step| ids(&step.because));
         events.push(JournalEvent::Effective(
             self.decided(own, from, to, at, because),
         ));

@@ -96,8 +96,10 @@ impl ScopeRow {
             return None;
         }
         // The one that is in force at the first change that is left stays.
-        let effective = self.effective.partition_point(|step| step.at <= next.at);
-        let effective = effective.saturating_sub(1);
+        let effective = self
+            .effective
+            .partition_point(|step| step.at <= next.at)
+            .saturating_sub(1);
         Some(Self {
             transitions: self.transitions.drain(..CHANGES_A_ROW).collect(),
             effective: self.effective.drain(..effective).collect(),

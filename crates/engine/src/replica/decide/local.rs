@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use interlock_record::{Digest, Measure, MemberId, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{
+    Digest, Measure, MemberId, Reason, Statement, StatementId, SubjectTag, Time,
+};
 use interlock_rules::charter::Charters;
 use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::policy::Schedule;
@@ -13,9 +15,11 @@ use interlock_rules::timeline::{
 };
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::rows::{DecisionRow, DisputeRow, LocalRow, ScopeRow, SettingsRow, StatementRow};
+use crate::ledger::rows::{
+    DecisionRow, DisputeRow, LocalRow, ScopeRow, SettingsRow, StatementRow, measure,
+};
 use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key, row};
-use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode, Proposal};
+use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode};
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
 use crate::replica::decide::placeholders::PlaceholderSweep;
@@ -56,18 +60,6 @@ pub(super) struct LocalDecision {
     /// When to decide again.
     pub due: Option<Time>,
 }
-
-/// A decision with this member's local state.
-struct Combined {
-    applied: Applied,
-    proposal: Option<Proposal>,
-    due: Option<Time>,
-    last_change: Option<Time>,
-}
-
-/// The charter's policies with this member's overlay, cached until the charter changes.
-#[derive(Debug, Clone, Default)]
-pub(super) struct OwnPolicies(Option<(Digest, Arc<Schedule>)>);
 
 impl Decisions {
     /// Sets this member's settings. If they differ from those in the ledger, all subjects are
@@ -116,13 +108,13 @@ impl Decisions {
     /// The charter's policies with this member's overlay.
     pub(crate) fn own_policies(&mut self, charters: &Charters) -> Arc<Schedule> {
         let id = charters.newest().id();
-        if let Some((of, policies)) = &self.own_policies.0
+        if let Some((of, policies)) = &self.own_policies
             && *of == id
         {
             return policies.clone();
         }
         let policies = Arc::new(self.settings.policies(charters.policies()));
-        self.own_policies.0 = Some((id, policies.clone()));
+        self.own_policies = Some((id, policies.clone()));
         policies
     }
 
@@ -149,18 +141,23 @@ impl Decisions {
         let ended = end_acts(subject, scope, &policies, &mut local, work);
         self.journal_disputes(subject, found.disputes, &mut local, work);
 
-        let from = crate::ledger::rows::measure(old.applied);
+        let from = measure(old.applied);
         let at_once = work.changes_now.contains(&subject);
         if at_once && !local.customers.is_empty() {
             work.adjusted.insert(subject);
         }
-        let mut combined = self.combined((scope, &policies), &local, now);
-        let last = combined.last_change.into_iter().chain(ended).max();
+        let mut ground = ApplyInputs {
+            scope,
+            policies: &policies,
+            local: &local,
+        };
+        let mut applied = self.applied(&ground, now);
+        let last = ground.last_change(now).max(ended);
         // A change of settings or a manual action takes effect now, not at a time in the timeline.
         let at = if at_once { now } else { last.unwrap_or(now) };
         let newly = Newly {
             from,
-            to: combined.applied,
+            to: applied,
             at,
             local: &local,
         };
@@ -168,24 +165,26 @@ impl Decisions {
             local.braked = Some(now.micros());
             // The brake holds back only what is new: a measure that applied before stays.
             local.while_braked = number(from.max(WHILE_BRAKED));
-            combined = self.combined((scope, &policies), &local, now);
+            ground = ApplyInputs {
+                scope,
+                policies: &policies,
+                local: &local,
+            };
+            applied = self.applied(&ground, now);
         }
-        let Combined {
-            applied,
-            proposal,
-            due,
-            ..
-        } = combined;
-        let due = due
+        let proposal = ground.proposal(now);
+        let due = ground
+            .next_change(now)
             .into_iter()
-            .chain(local.disputes.iter().filter_map(deadline));
-        let due = due.chain(
-            local
-                .simulated
-                .as_ref()
-                .and_then(|scope| next_change(scope, now)),
-        );
-        let due = due.chain(next_cleanup(scope, &local, now)).min();
+            .chain(local.disputes.iter().filter_map(deadline))
+            .chain(
+                local
+                    .simulated
+                    .as_ref()
+                    .and_then(|scope| next_change(scope, now)),
+            )
+            .chain(next_cleanup(scope, &local, now))
+            .min();
 
         let mut applied_since = old.applied_since;
         if applied.measure != from {
@@ -199,9 +198,7 @@ impl Decisions {
             }));
         }
         let outcome = self.simulated_outcome(scope, &policies, &local, now);
-        let before_then = local
-            .simulated_measure
-            .map_or(from, crate::ledger::rows::measure);
+        let before_then = local.simulated_measure.map_or(from, measure);
         journal_simulated_measure(
             subject,
             (before_then, applied.measure),
@@ -233,29 +230,14 @@ impl Decisions {
         })
     }
 
-    /// The decision with this member's local state at `now`.
-    fn combined(
-        &self,
-        (scope, policies): (&ScopeRow, &Schedule),
-        local: &LocalRow,
-        now: Time,
-    ) -> Combined {
-        let ground = ApplyInputs {
-            scope,
-            policies,
-            local,
-        };
-        Combined {
-            applied: match self.settings.mode {
-                Mode::Real => ground.apply(now),
-                Mode::Simulated => Applied {
-                    measure: Measure::None,
-                    because: AppliedReason::Simulated,
-                },
+    /// The measure that applies, which is none while the node only simulates.
+    pub(super) fn applied(&self, ground: &ApplyInputs<'_>, now: Time) -> Applied {
+        match self.settings.mode {
+            Mode::Real => ground.apply(now),
+            Mode::Simulated => Applied {
+                measure: Measure::None,
+                because: AppliedReason::Simulated,
             },
-            proposal: ground.proposal(now),
-            due: ground.next_change(now),
-            last_change: ground.last_change(now),
         }
     }
 
@@ -484,10 +466,8 @@ fn deadline(row: &DisputeRow) -> Option<Time> {
     Time::from_micros(row.deadline)
 }
 
-fn parties(
-    row: &DisputeRow,
-) -> Option<(interlock_record::MemberId, interlock_record::Reason, Time)> {
-    let reason = interlock_record::Reason::from_number(row.reason)?;
+fn parties(row: &DisputeRow) -> Option<(MemberId, Reason, Time)> {
+    let reason = Reason::from_number(row.reason)?;
     Some((
         row.issuer.parse().ok()?,
         reason,

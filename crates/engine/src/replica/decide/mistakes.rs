@@ -1,7 +1,7 @@
 //! Records wrongful measures in the journal, where they outlast an erasure of their evidence.
 
 use interlock_record::{Outcome, Statement, SubjectTag, Time};
-use interlock_rules::evidence::{PositionedStatement, assemble};
+use interlock_rules::evidence::PositionedStatement;
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{EvaluationContext, timeline};
 
@@ -45,14 +45,14 @@ impl Mistakes {
         kept.extend(known.statements.iter().map(|it| (it.position, it.clone())));
         let statements: Vec<_> = kept.into_values().collect();
         statements.iter().any(admits_mistake).then(|| {
-            let (evidence, ids) = assemble(&statements);
-            let scope = scope_row(&timeline(context, &evidence), &ids, context.policies);
+            let known = SubjectEvidence::of(statements);
+            let scope = scope_row(
+                &timeline(context, &known.evidence),
+                &known.ids,
+                context.policies,
+            );
             Self {
-                known: SubjectEvidence {
-                    statements,
-                    evidence,
-                    ids,
-                },
+                known,
                 scope,
                 is_erased: true,
             }

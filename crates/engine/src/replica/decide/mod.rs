@@ -2,6 +2,7 @@
 //! changed.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use interlock_record::mutants::in_order;
 use interlock_record::{Digest, Measure, MemberId, StatementId, SubjectTag, Time};
@@ -20,7 +21,7 @@ use crate::local::LocalSettings;
 use crate::replica::decide::brake::Brake;
 use crate::replica::decide::checkpoint::Checkpoints;
 use crate::replica::decide::diff::DecisionDiff;
-use crate::replica::decide::local::{LocalEvidence, OwnPolicies};
+use crate::replica::decide::local::LocalEvidence;
 use crate::replica::decide::mistakes::Mistakes;
 use crate::replica::decide::placeholders::PlaceholderSweep;
 use crate::replica::evidence::index::{Eligibility, Voids};
@@ -49,7 +50,8 @@ pub(crate) use queue::{APPLICANT_FOR, recheck_queue};
 pub(crate) struct Decisions {
     me: MemberId,
     pub settings: LocalSettings,
-    own_policies: OwnPolicies,
+    /// The charter's policies with this member's overlay, cached until the charter changes.
+    own_policies: Option<(Digest, Arc<Schedule>)>,
     /// Whether the settings have changed and the ledger does not record that yet.
     settings_changed: bool,
     /// The same for the tags that have become placeholders, or have ceased to be.
@@ -130,7 +132,7 @@ impl Decisions {
         Ok(Self {
             me,
             settings: LocalSettings::default(),
-            own_policies: OwnPolicies::default(),
+            own_policies: None,
             settings_changed: false,
             changed_placeholders: BTreeSet::new(),
             placeholder_sweep: PlaceholderSweep::default(),
@@ -352,11 +354,10 @@ impl Decisions {
             }
         }
 
-        let arrivals = work.counters.arrivals;
         let diff = DecisionDiff {
             subject,
             frontier,
-            arrivals,
+            arrivals: work.counters.arrivals,
             now: work.now,
         };
         let first = work.next_entry();
@@ -494,9 +495,10 @@ impl ScopeRow {
             .transitions
             .partition_point(|step| step.at <= from)
             .saturating_sub(1);
-        let steps = self.transitions[first..].iter();
-        let steps = steps.filter_map(|step| Some((Time::from_micros(step.at)?, measure(step.to))));
-        let steps: Vec<(Time, Measure)> = steps.collect();
+        let steps: Vec<(Time, Measure)> = self.transitions[first..]
+            .iter()
+            .filter_map(|step| Some((Time::from_micros(step.at)?, measure(step.to))))
+            .collect();
 
         let changes = effective_changes(&steps, policies, after).into_iter();
         self.effective

@@ -85,11 +85,10 @@ pub(super) fn update_queue(
             measure: u32::from(measure.number()),
         };
         work.draft.put(timer_key(proposal.since, subject), &row);
-        let at = proposal.since;
         work.events.push(JournalEvent::Local(LocalEvent::Proposed {
             subject,
             measure,
-            at,
+            at: proposal.since,
         }));
     }
 }

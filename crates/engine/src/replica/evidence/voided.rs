@@ -8,7 +8,7 @@ use interlock_types::loss::MAX_VOIDED_RECORDS;
 
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{Ledger, LedgerError};
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::verified_at;
 
 /// A record after the end of its feed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,9 +34,8 @@ pub fn voided_records(
     let mut records = Vec::new();
     let mut sequence = last.saturating_add(1);
     while records.len() < MAX_VOIDED_RECORDS
-        && let Some(row) = record_at(ledger, feed, sequence)?
+        && let Some(record) = verified_at(ledger, feed, sequence)?
     {
-        let record = row.verified()?;
         let mut statements = BTreeMap::new();
         for statement in record
             .statements(NEWEST_RULES)
@@ -70,8 +69,8 @@ pub(crate) fn is_request_voided(
     for (feed, last) in charter.retired_feeds() {
         if feed.member == member
             && request.sequence > last
-            && let Some(row) = record_at(ledger, feed, request.sequence)?
-            && row.verified()?.header().time.micros() == request.time
+            && let Some(record) = verified_at(ledger, feed, request.sequence)?
+            && record.header().time.micros() == request.time
         {
             return Ok(true);
         }

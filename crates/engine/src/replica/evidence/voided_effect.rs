@@ -6,11 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{
     FeedId, Measure, Position, Statement, StatementId, SubjectTag, WithdrawCause,
 };
-use interlock_rules::evidence::{PositionedStatement, assemble};
+use interlock_rules::evidence::PositionedStatement;
 use interlock_rules::timeline::timeline;
 
-use crate::ledger::rows::LocalRow;
-use crate::ledger::{LedgerError, evidence_of, row};
+use crate::ledger::{LedgerError, evidence_of};
 use crate::local::{Account, MeasureMoves};
 use crate::replica::evidence::index::{
     Ineligible, SearchLimits, SubjectEvidence, check_eligibility, recalled_subjects, subject_of,
@@ -113,9 +112,7 @@ fn rises(
     let mut rises = MeasureMoves::default();
     let mut references = BTreeSet::new();
     for (tag, &rise) in measures.iter().filter(|(_, (from, to))| to > from) {
-        let customers = row::<LocalRow>(ledger, &tag.0)?
-            .unwrap_or_default()
-            .customers;
+        let customers = reader.local(*tag)?.customers;
         if customers.is_empty() {
             rises.add(rise, tag);
         }
@@ -178,12 +175,7 @@ fn history(
     tag: SubjectTag,
     statements: Vec<PositionedStatement>,
 ) -> History<'_> {
-    let (evidence, ids) = assemble(&statements);
-    let known = SubjectEvidence {
-        statements,
-        evidence,
-        ids,
-    };
+    let known = SubjectEvidence::of(statements);
     History {
         reader,
         tags: vec![TagHistory::new(reader, tag, known)],

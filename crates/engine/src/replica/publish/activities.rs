@@ -85,11 +85,7 @@ impl History<'_> {
             _ => None,
         };
         let loan = loan.unwrap_or_default();
-        let is_reported = loan.grant.is_some()
-            && loan
-                .borrower()
-                .iter()
-                .any(|it| it.all.contains(&activity.subject));
+        let is_reported = loan.grant.is_some() && loan.borrower_tags().contains(&activity.subject);
         Ok(!is_reported && (is_written || claims.is_imported || loan.has_derived(id)))
     }
 

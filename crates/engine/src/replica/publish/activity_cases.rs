@@ -17,7 +17,7 @@ use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
     Column, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
 };
-use crate::replica::evidence::index::{KnownStatement, known_statement};
+use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::is_digest;
 use crate::replica::publish::activities::activity_case;
 use crate::replica::publish::cases::{case_number, flag_case_number, hash_of, keep_flag_case};
@@ -94,7 +94,12 @@ pub fn own_case_number(
     };
 
     match Statement::reread(statement) {
-        Some(Statement::Activity(activity)) => Ok(activity_number(&known, &salt, &activity)),
+        Some(Statement::Activity(activity)) => Ok(opened(
+            &known.value,
+            &salt,
+            known.position.member,
+            &activity,
+        )),
         Some(Statement::Flag(flag)) => {
             let Some(signed) = &flag.case_ref else {
                 return Ok(None);
@@ -155,14 +160,6 @@ pub fn numbered_activities(
         }
     }
     Ok(found)
-}
-
-fn activity_number(
-    known: &KnownStatement,
-    salt: &[u8; SALT_BYTES],
-    activity: &Activity,
-) -> Option<String> {
-    opened(&known.value, salt, known.position.member, activity)
 }
 
 fn opened(

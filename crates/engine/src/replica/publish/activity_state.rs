@@ -61,37 +61,28 @@ impl EvidenceReader<'_> {
 
         let mut own = Vec::new();
         for on in &history.tags {
-            let same = activities_of_case(&on.known, self.member, (on.tag, &case));
-            let same = same
-                .into_iter()
-                .filter(|it| kind.is_none_or(|kind| kind == it.kind));
-            own.extend(same.map(|it| (on.tag, it)));
+            own.extend(activities_of_case(&on.known, self.member, (on.tag, &case)));
         }
+        own.retain(|it| kind.is_none_or(|kind| kind == it.kind));
 
         let (state, id) = match change {
             ActivityChange::Record(activity) => match recorded(activity, &history) {
-                Some(id) if own.iter().any(|(_, it)| it.id == id && it.is_withdrawn) => {
+                Some(id) if own.iter().any(|it| it.id == id && it.is_withdrawn) => {
                     (ActivityState::Ended, Some(id))
                 }
                 Some(id) => (ActivityState::Open, Some(id)),
-                None => {
-                    let withdrawn = own
-                        .iter()
-                        .rfind(|(_, it)| it.is_withdrawn)
-                        .map(|it| it.1.id);
-                    match withdrawn {
-                        Some(id) => (ActivityState::Withdrawn, Some(id)),
-                        None => (ActivityState::Unknown, None),
-                    }
-                }
+                None => match own.iter().rfind(|it| it.is_withdrawn) {
+                    Some(it) => (ActivityState::Withdrawn, Some(it.id)),
+                    None => (ActivityState::Unknown, None),
+                },
             },
             ActivityChange::Close(..) => {
-                match (own.iter().rfind(|(_, it)| !it.is_withdrawn), own.last()) {
-                    (Some((_, it)), _) => (ActivityState::Open, Some(it.id)),
-                    (_, Some((_, it))) if history.has_ended_activity(it) => {
+                match (own.iter().rfind(|it| !it.is_withdrawn), own.last()) {
+                    (Some(it), _) => (ActivityState::Open, Some(it.id)),
+                    (_, Some(it)) if history.has_ended_activity(it) => {
                         (ActivityState::Ended, Some(it.id))
                     }
-                    (_, Some((_, it))) => (ActivityState::Withdrawn, Some(it.id)),
+                    (_, Some(it)) => (ActivityState::Withdrawn, Some(it.id)),
                     (None, None) => (ActivityState::Unknown, None),
                 }
             }
@@ -100,7 +91,7 @@ impl EvidenceReader<'_> {
         let placed = history.own_statements().find(|it| Some(it.id) == id);
         let is_history = own
             .iter()
-            .any(|(_, it)| Some(it.id) == id && it.is_withdrawn && !it.is_retracted);
+            .any(|it| Some(it.id) == id && it.is_withdrawn && !it.is_retracted);
         let recorded_at = placed.map(|it| it.position.time);
         let is_kept = match (id, undo) {
             (Some(id), Some(scope)) => !history.is_undone(id, scope)?,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Position, Reason, Recall, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{Position, Reason, Recall, Statement, SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
 
 use crate::ledger::LedgerError;
@@ -51,9 +51,11 @@ impl Publisher {
 
         let mut subjects = BTreeSet::new();
         for (index, SaltedDraft { statement, .. }) in (0..).zip(statements).take(most) {
-            let subject = match target(statement) {
-                Some(target) => subject_of(reader.ledger, target)?,
-                None => statement.subject(),
+            let subject = match statement.target() {
+                Some(target) if !matches!(statement, Statement::Erase(_)) => {
+                    subject_of(reader.ledger, target)?
+                }
+                _ => statement.subject(),
             };
 
             // Which of a subject's flags a recall restores is not known yet.
@@ -65,11 +67,10 @@ impl Publisher {
                     Statement::Recall(_) => recall_detail(statements, reader)?,
                     other => detail(other),
                 };
-                let person = person.clone();
                 self.attestations.push(Attestation {
                     number,
                     index,
-                    person,
+                    person: person.clone(),
                     act,
                     subject,
                     detail,
@@ -155,15 +156,6 @@ pub(crate) fn audit_name(statement: &Statement) -> String {
             "FLAG_RAISED".to_owned()
         }
         other => other.kind().to_ascii_uppercase(),
-    }
-}
-
-fn target(statement: &Statement) -> Option<StatementId> {
-    match statement {
-        Statement::Withdraw(withdraw) => Some(withdraw.statement),
-        Statement::Dispute(dispute) => Some(dispute.flag),
-        Statement::Resolve(resolve) => Some(resolve.flag),
-        _ => None,
     }
 }
 

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Flag, Reason, Statement};
 
-use crate::ledger::rows::{DraftSource, LoanRow, LocalRow};
-use crate::ledger::{LedgerError, row};
+use crate::ledger::LedgerError;
+use crate::ledger::rows::{DraftSource, LoanRow};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::publish::cases::notice_ref;
@@ -123,7 +123,7 @@ fn had_notice(
             .filter(|it| it.placed.position.time.micros() <= lost_at)
     };
     for tag in earlier().map(|it| it.on.tag).collect::<BTreeSet<_>>() {
-        let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
+        let local = reader.local(tag)?;
         for flag in earlier().filter(|it| it.on.tag == tag) {
             let used = notice_ref(reader.ledger, &local, flag.placed.id)?;
             if used.is_some_and(|it| is_same_notice(&it, notice)) {

@@ -225,10 +225,10 @@ fn notice_key(salt: &[u8; SALT_BYTES]) -> [u8; 32] {
 }
 
 pub(super) fn hash_of(domain: &[u8], salt: &[u8; SALT_BYTES]) -> [u8; 32] {
-    let mut hash = Sha256::new();
-    hash.update(domain);
-    hash.update(salt);
-    hash.finalize().into()
+    Sha256::new_with_prefix(domain)
+        .chain_update(salt)
+        .finalize()
+        .into()
 }
 
 /// A salt only ever seals one case number, so the nonce is constant.

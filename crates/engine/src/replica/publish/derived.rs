@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
-use crate::ledger::rows::{DisputeRow, StoredRow as _};
-use crate::ledger::{Column, DisputeOf, LedgerError};
+use crate::ledger::rows::DisputeRow;
+use crate::ledger::{DisputeOf, LedgerError, rows_under};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::check::encode_for_signing;
 use crate::replica::publish::fan_out::copies_of_dispute;
@@ -131,11 +131,7 @@ impl Publisher {
 /// The dispute statements on each tag where this member has a dispute to answer, since that was opened.
 fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerError> {
     let mut disputes = Vec::new();
-    for (_, value) in reader
-        .ledger
-        .prefix(Column::Disputes, &[DisputeOf::Own as u8])?
-    {
-        let row = DisputeRow::decode(&value)?;
+    for row in rows_under::<DisputeRow>(reader.ledger, &[DisputeOf::Own as u8])? {
         let Some(tag) = SubjectTag::from_slice(&row.subject) else {
             continue;
         };

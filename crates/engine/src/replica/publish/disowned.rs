@@ -106,7 +106,7 @@ impl<'a> EvidenceReader<'a> {
         }
         history.extend(self.loan_on(tag, number.to_owned())?.activity_tags(tag)?)?;
         let row = self.packed_loan_row(number)?.unwrap_or_default();
-        let reported: Vec<_> = row.borrower().into_iter().flat_map(|it| it.all).collect();
+        let reported = row.borrower_tags();
         if reported.iter().any(|it| history.tag(*it).is_some()) {
             history.extend(reported)?;
         }

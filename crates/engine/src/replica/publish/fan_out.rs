@@ -190,12 +190,10 @@ impl FanOut {
             .iter()
             .flat_map(|[one, other]| [(one, other), (other, one)]);
         for ((tag, case), (other, other_case)) in pairs {
-            let case = case.clone();
-            let other_case = other_case.clone();
             let link = CaseLinkRow {
-                case,
+                case: case.clone(),
                 other: other.0.to_vec(),
-                other_case,
+                other_case: other_case.clone(),
             };
             let mut local = draft.row::<LocalRow>(tag.as_bytes())?.unwrap_or_default();
             if !local.case_links.contains(&link) {
@@ -278,7 +276,7 @@ fn on_linked_tags(
     let Some(tag) = subject_of(reader.ledger, target)? else {
         return Ok(Vec::new());
     };
-    let local = row::<LocalRow>(reader.ledger, tag.as_bytes())?.unwrap_or_default();
+    let local = reader.local(tag)?;
     let mut links = local.case_links;
 
     // A withdrawal names one flag, but a dispute is about the loan under all its identifiers.

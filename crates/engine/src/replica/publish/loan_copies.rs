@@ -10,7 +10,7 @@ use interlock_record::{
 use interlock_rules::evidence::retracts;
 use interlock_rules::timeline::{DisputeScope, DisputeState};
 
-use crate::ledger::rows::{CustomerRow, LocalRow};
+use crate::ledger::rows::CustomerRow;
 use crate::ledger::{LedgerError, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{subject_of, target};
@@ -43,7 +43,7 @@ impl<'a> EvidenceReader<'a> {
         let loan = number
             .map_or(Ok(None), |number| self.loan_row(&number))?
             .unwrap_or_default();
-        let borrower: Vec<_> = loan.borrower().into_iter().flat_map(|it| it.all).collect();
+        let borrower = loan.borrower_tags();
         let tag = subject_of(self.ledger, flag)?;
         let Some(tag) = tag.filter(|it| !borrower.is_empty() && !borrower.contains(it)) else {
             return Ok(None);
@@ -135,9 +135,7 @@ impl<'a> EvidenceReader<'a> {
         let mut next = 0;
         while let Some(on) = history.tags.get(next) {
             let case = Some(on.signed_case(&number));
-            let links = row::<LocalRow>(self.ledger, on.tag.as_bytes())?
-                .unwrap_or_default()
-                .case_links;
+            let links = self.local(on.tag)?.case_links;
             let linked = links.iter().filter(|it| it.case == case);
             history.extend(linked.filter_map(|it| SubjectTag::from_slice(&it.other)))?;
             next += 1;
@@ -362,10 +360,7 @@ impl LoanFlags<'_> {
             .iter()
             .map(|on| on.tag)
             .collect::<Vec<_>>();
-        for customer in row::<LocalRow>(ledger, tag.as_bytes())?
-            .unwrap_or_default()
-            .customers
-        {
+        for customer in self.history.reader.local(tag)?.customers {
             let customer = row::<CustomerRow>(ledger, &customer_key(&customer.reference))?;
             tags.extend(customer.iter().flat_map(CustomerRow::subjects));
         }

@@ -103,11 +103,10 @@ pub(crate) struct PublishRequest {
 
 impl Publisher {
     pub(crate) fn new(signer: Arc<dyn Signer>, gate: SigningGate) -> Self {
-        let key_use = KeyUse::default();
         Self {
             signer,
             gate,
-            key_use,
+            key_use: KeyUse::default(),
             pending: None,
             attestations: Vec::new(),
             last_number: 0,
@@ -158,10 +157,9 @@ impl Publisher {
     pub(crate) fn not_signing(&self, feeds: &Feeds, now: Time) -> Option<NotSigning> {
         let named = feeds.charters.feed(feeds.own);
         if named.is_none_or(|feed| feed.last.is_some()) {
-            let charter_version = feeds.charters.newest().version;
             return Some(NotSigning::FeedRetired {
                 feed: feeds.own,
-                charter_version,
+                charter_version: feeds.charters.newest().version,
             });
         }
         if let Some(from) = feeds.forks.void_from(feeds.own) {
@@ -345,12 +343,10 @@ fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), Ledg
 
 /// Reads evidence as of this step.
 pub(crate) fn reader<'a>(feeds: &'a Feeds, work: &'a Work<'_>) -> EvidenceReader<'a> {
-    let charters = &feeds.charters;
-    let member = feeds.own.member;
     EvidenceReader {
         ledger: &work.draft,
-        charters,
-        member,
+        charters: &feeds.charters,
+        member: feeds.own.member,
         now: work.now,
     }
 }

@@ -8,14 +8,16 @@ use interlock_record::{
 };
 use interlock_rules::charter::Charters;
 use interlock_rules::evidence::{PositionedStatement, assemble, recalls};
-use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain, scored_arrears, timeline};
+use interlock_rules::timeline::{FlagStatus, explain, scored_arrears, timeline};
 
 use crate::ledger::rows::DatedState;
 use crate::ledger::{Ledger, LedgerError};
 use crate::replica::evidence::index::{
-    RecalledSubjects, SearchLimits, recalled_subjects, subject_evidence, subject_of,
+    RecalledSubjects, SearchLimits, recalled_subjects, subject_of,
 };
-use crate::replica::evidence::known::{DELAYS, DelayedReport, EvidenceReader, late_withdrawal};
+use crate::replica::evidence::known::{
+    DELAYS, DelayedReport, EvidenceReader, KnownFlag, late_withdrawal,
+};
 use crate::replica::publish::own_case_number;
 
 /// How much one call looks at.
@@ -62,6 +64,12 @@ pub fn preview_recall(
     (from, seen): (&[u8], &mut BTreeSet<SubjectTag>),
     now: Time,
 ) -> Result<RecallPreview, LedgerError> {
+    let reader = EvidenceReader {
+        ledger,
+        charters,
+        member,
+        now,
+    };
     let at = Position::last(member, now);
     let mut limits = LIMITS;
 
@@ -82,12 +90,6 @@ pub fn preview_recall(
     };
 
     if next.is_none() {
-        let reader = EvidenceReader {
-            ledger,
-            charters,
-            member,
-            now,
-        };
         let (delays, rest) = reader.recalled_delays(recall, from)?;
         for id in delays.iter().filter_map(DelayedReport::id) {
             subjects.extend(subject_of(ledger, id)?);
@@ -100,7 +102,7 @@ pub fn preview_recall(
         ..RecallPreview::default()
     };
     for subject in subjects.into_iter().filter(|subject| seen.insert(*subject)) {
-        preview.add(ledger, charters, (recall, at), subject)?;
+        preview.add(reader, recall, subject)?;
     }
     Ok(preview)
 }
@@ -139,18 +141,12 @@ pub(super) fn restores(
     tags: impl Iterator<Item = SubjectTag>,
     reader: EvidenceReader<'_>,
 ) -> Result<bool, LedgerError> {
-    let EvidenceReader {
-        ledger,
-        charters,
-        member,
-        now,
-    } = reader;
     let mut preview = RecallPreview::default();
     for tag in tags.collect::<BTreeSet<_>>() {
-        preview.add(ledger, charters, (recall, Position::last(member, now)), tag)?;
+        preview.add(reader, recall, tag)?;
     }
     for (id, old) in preview.replaced {
-        let case_ref = own_case_number(ledger, id)?.or_else(|| old.case_ref.clone());
+        let case_ref = own_case_number(reader.ledger, id)?.or_else(|| old.case_ref.clone());
         if (Flag {
             subject: flag.subject,
             id_type: flag.id_type,
@@ -177,40 +173,26 @@ fn by_reason(recall: &Recall) -> impl Iterator<Item = Recall> {
 impl RecallPreview {
     fn add(
         &mut self,
-        ledger: &dyn Ledger,
-        charters: &Charters,
-        (recall, at): (&Recall, Position),
+        reader: EvidenceReader<'_>,
+        recall: &Recall,
         subject: SubjectTag,
     ) -> Result<(), LedgerError> {
-        let known = subject_evidence(ledger, charters, subject)?;
-        let policies = charters.policies();
-        let setting = EvaluationContext::consortium(charters);
+        let on = reader.tag(subject)?;
+        let known = &on.known;
+        let setting = reader.setting();
         let parts: Vec<_> = by_reason(recall).collect();
-        let reader = EvidenceReader {
-            ledger,
-            charters,
-            member: at.member,
-            now: at.time,
-        };
 
         let mut added: Vec<_> = parts.iter().cloned().map(Statement::Recall).collect();
-        let standings = explain(&setting, &known.evidence, at.time).flags;
-        let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, at.time)
+        let standings = explain(&setting, &known.evidence, reader.now).flags;
+        let history: BTreeSet<_> = scored_arrears(&setting, &known.evidence, reader.now)
             .iter()
             .map(|it| it.position)
             .collect();
 
         // This member's flags, by reason and case, with what the recall does to each.
         let mut own: BTreeMap<_, Vec<(StatementId, bool)>> = BTreeMap::new();
-        let flags = known
-            .statements
-            .iter()
-            .filter_map(|placed| match &placed.statement {
-                Statement::Flag(flag) => Some((placed, flag)),
-                _ => None,
-            });
-        for ((placed, flag), account) in flags.zip(&standings) {
-            if placed.position.member != at.member {
+        for (KnownFlag { placed, flag, .. }, account) in on.flags().zip(&standings) {
+            if placed.position.member != reader.member {
                 continue;
             }
 
@@ -236,8 +218,7 @@ impl RecallPreview {
             let is_history = history.contains(&placed.position) && !is_renewed;
             self.flags += u64::from(recalled && (!account.standing.has_ended() || is_history));
 
-            let has_cases = policies.at(at.time).has_cases();
-            let case = if has_cases {
+            let case = if reader.policy().has_cases() {
                 flag.case_ref.as_deref()
             } else {
                 None
@@ -258,15 +239,15 @@ impl RecallPreview {
 
         let mut statements = known.statements.clone();
         statements.extend(added.into_iter().map(|statement| PositionedStatement {
-            position: at,
+            position: Position::last(reader.member, reader.now),
             statement,
             id: StatementId([0xff; 32]),
             held: false,
         }));
         let (after, _) = assemble(&statements);
         self.changes_evidence |= after != known.evidence;
-        let before = timeline(&setting, &known.evidence).announced(at.time);
-        let after = timeline(&setting, &after).announced(at.time);
+        let before = timeline(&setting, &known.evidence).announced(reader.now);
+        let after = timeline(&setting, &after).announced(reader.now);
         *self.changes.entry((before, after)).or_default() += 1;
         Ok(())
     }

@@ -14,7 +14,7 @@ use crate::replica::evidence::known::is_case;
 use crate::replica::evidence::known::is_signed_case;
 use crate::replica::publish::PublishRequest;
 use crate::replica::replication::accept::Feeds;
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::verified_at;
 use crate::replica::step::idempotency::{PriorRequest, remember};
 use crate::replica::step::interface::{
     IdempotencyKey, Published, REQUEST_MARK_BYTES, Repeated, SaltedDraft,
@@ -171,10 +171,9 @@ fn read_statements(
     let mut statements = BTreeMap::<Mark, Vec<Returned>>::new();
     let mut count = 0;
     for sequence in (range.first..=range.last).rev() {
-        let Some(row) = record_at(&work.draft, feeds.own, sequence)? else {
+        let Some(record) = verified_at(&work.draft, feeds.own, sequence)? else {
             continue;
         };
-        let record = row.verified()?;
         let time = record.header().time;
         for (index, entry) in (0..).zip(&record.signed().body) {
             let Entry::Kept { salt, statement } = entry else {

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Cure, Flag, Statement, SubjectTag, Time};
 
-use crate::ledger::rows::LocalRow;
-use crate::ledger::{LedgerError, row};
+use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
@@ -91,7 +90,7 @@ impl EvidenceReader<'_> {
     ) -> Result<BTreeSet<String>, LedgerError> {
         let mut references = BTreeSet::new();
         for tag in identifiers.iter().flat_map(|it| &it.all) {
-            let local = row::<LocalRow>(self.ledger, tag.as_bytes())?.unwrap_or_default();
+            let local = self.local(*tag)?;
             references.extend(local.customers.into_iter().map(|it| it.reference));
         }
         Ok(references)

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag, Time};
 
-use crate::ledger::rows::LocalRow;
-use crate::ledger::{LedgerError, row};
+use crate::ledger::LedgerError;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
@@ -113,7 +112,7 @@ impl EvidenceReader<'_> {
             same.last().map(|it| it.placed.id)
         };
         let mut found = find(old.on, &old.flag.case_ref);
-        let local = row::<LocalRow>(self.ledger, old.on.tag.as_bytes())?.unwrap_or_default();
+        let local = self.local(old.on.tag)?;
         for link in local
             .case_links
             .iter()

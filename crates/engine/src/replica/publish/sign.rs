@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{
-    Entry, FeedHead, NotSigned, SealContext, SealError, SigningFailed, Statement, TAG_SCHEME, Time,
+    FeedHead, NotSigned, SealContext, SealError, SigningFailed, Statement, TAG_SCHEME, Time,
     UnsignedRecord, VerifiedRecord, statement_id,
 };
 use interlock_types::audit::AuditFacts;
@@ -186,14 +186,12 @@ impl Publisher {
                     // the same sequence number.
                     if may_be_signed && !matches!(why, SigningFailed::Refused(_)) {
                         let attestations = self.take_attestations_of(&batch.callers);
-                        let record = *record;
-                        let context = work.draft.audit_context.clone();
                         self.pending = Some(PendingSignature {
-                            record,
+                            record: *record,
                             why,
                             batch,
                             attestations,
-                            context,
+                            context: work.draft.audit_context.clone(),
                         });
                     } else if let Some(request) = self.signer.pending_request() {
                         // The batch is abandoned: clear the signer's file, so that it is not
@@ -263,20 +261,17 @@ fn accept_signed(
         let cases = flag_cases(record, &batch.cases);
         let Acceptance { held, day_before } = feeds.accept_record(record, next, cases, work)?;
 
-        let ids: Vec<_> = (0..record.header().statements)
-            .map(|index| statement_id(&record.id(), index))
-            .collect();
-        let sequence = record.header().sequence;
         work.signed = Some(SignedHead {
-            sequence,
+            sequence: record.header().sequence,
             id: record.id(),
         });
 
         let limits = feeds.charters.limits_at(record.header().time);
-        for (index, id) in (0..).zip(ids) {
+        for (index, entry) in (0..).zip(&record.signed().body) {
+            let id = statement_id(&record.id(), index);
             let outcome = if day_before + u64::from(index) >= limits.statements_a_day {
                 StatementOutcome::OverDailyLimit
-            } else if held && Statement::is_flag_bytes(content(record, index)) {
+            } else if held && entry.statement().is_some_and(Statement::is_flag_bytes) {
                 StatementOutcome::Held
             } else {
                 StatementOutcome::InEffect
@@ -300,14 +295,13 @@ fn accept_signed(
         let written = own.into_iter().map(|(written, _)| written).collect();
         let (statements, outcomes) = merged(written, &caller.skipped);
         let unknown = IdempotencyKey::unknown(caller.request.as_ref());
-        let repeated = Repeated::No;
         let published = Published {
             statements,
             outcomes,
             unknown,
             time,
             sequence,
-            repeated,
+            repeated: Repeated::No,
         };
 
         let request = if mutated(Mutant::RequestForgotten) {
@@ -319,16 +313,6 @@ fn accept_signed(
         work.published.insert(caller.number, Ok(published));
     }
     Ok(())
-}
-
-/// The bytes of a statement that this node has just signed.
-fn content(record: &VerifiedRecord, index: u32) -> &[u8] {
-    record
-        .signed()
-        .body
-        .get(index as usize)
-        .and_then(Entry::statement)
-        .unwrap_or_default()
 }
 
 /// Answers callers that nothing was written. For callers of a resumed batch this has no effect:

@@ -164,12 +164,10 @@ impl Publisher {
                 Place::Missing => {
                     if self.gate.await_shown(head, from) {
                         let SignedHead { sequence, id } = head;
-                        let id = id.0.to_vec();
-                        let member = from.to_string();
                         let row = ShownHeadRow {
                             sequence,
-                            id,
-                            member,
+                            id: id.0.to_vec(),
+                            member: from.to_string(),
                         };
                         work.draft.put(MetaKey::ShownHead.bytes().to_vec(), &row);
                         work.signed = Some(head);

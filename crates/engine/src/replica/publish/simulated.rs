@@ -5,7 +5,7 @@ use interlock_rules::evidence::PositionedStatement;
 use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{LocalRow, StatementRow};
-use crate::ledger::{Column, Ledger, LedgerError, row};
+use crate::ledger::{Column, Ledger, LedgerError};
 use crate::local::LocalSettings;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::check::CheckedRequest;
@@ -131,11 +131,10 @@ impl Publisher {
             work.draft
                 .put_subject(Column::Simulated, id.0.to_vec(), flag.subject);
             work.touched.insert(flag.subject);
-            let subject = flag.subject;
             work.events
                 .push(JournalEvent::Local(LocalEvent::SimulatedFlag {
                     id,
-                    subject,
+                    subject: flag.subject,
                 }));
             ids.push(id);
         }
@@ -150,7 +149,7 @@ fn with_simulated<'a>(
 ) -> Result<History<'a>, LedgerError> {
     let mut history = reader.history(draft.tags())?;
     for on in &mut history.tags {
-        let local = row::<LocalRow>(reader.ledger, on.tag.as_bytes())?.unwrap_or_default();
+        let local = reader.local(on.tag)?;
         let mut flags = Vec::new();
         for bytes in &local.simulated_flags {
             flags.push(
@@ -249,8 +248,8 @@ fn withdrawn_flag(
     };
     let subject = work
         .draft
-        .get(Column::Simulated, withdraw.statement.as_bytes())?;
-    let subject = subject.and_then(|subject| SubjectTag::from_slice(&subject));
+        .get(Column::Simulated, withdraw.statement.as_bytes())?
+        .and_then(|subject| SubjectTag::from_slice(&subject));
     Ok(subject.map(|subject| (withdraw.statement, subject)))
 }
 

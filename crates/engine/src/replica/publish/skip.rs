@@ -156,14 +156,13 @@ pub(crate) fn answer(
     }
 
     let unknown = IdempotencyKey::unknown(request.as_ref());
-    let repeated = Repeated::No;
     let published = Published {
         statements,
         outcomes,
         unknown,
         time,
         sequence,
-        repeated,
+        repeated: Repeated::No,
     };
     // As after a call that fails, the key stays free for the corrected request.
     if published.refusal_of_all().is_none() {

@@ -23,7 +23,7 @@ use crate::ledger::{
 use crate::replica::evidence::index::{subject_of, subjects_flagged_in, touch_later_disputes};
 use crate::replica::replication::erasure::update_erased;
 use crate::replica::replication::recalls::{begin_recall, continue_recalls};
-use crate::replica::step::heads::{Heads, record_at};
+use crate::replica::step::heads::{Heads, verified_at};
 use crate::replica::step::work::Work;
 
 /// Why all subjects are re-evaluated.
@@ -185,10 +185,9 @@ pub(crate) fn revisit_feed(
     }
     let head = heads.sequence(feed);
     for sequence in first.max(1)..=last.min(head) {
-        let Some(row) = record_at(&work.draft, feed, sequence)? else {
+        let Some(record) = verified_at(&work.draft, feed, sequence)? else {
             break;
         };
-        let record = row.verified()?;
         let rules = charters.rules_at(record.header().time);
         for (index, _, decoded) in record.statements(rules) {
             let Ok(statement) = decoded else { continue };
@@ -204,32 +203,29 @@ fn revisit_statement(
     charters: &Charters,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let subjects: Vec<SubjectTag> = match statement {
-        Statement::Flag(flag) => vec![flag.subject],
-        Statement::Cure(cure) => vec![cure.subject],
-        Statement::Receipt(receipt) => vec![receipt.subject],
-        Statement::Activity(activity) => vec![activity.subject],
-        Statement::Withdraw(withdraw) => subject_of(&work.draft, withdraw.statement)?
-            .into_iter()
-            .collect(),
-        Statement::Resolve(resolve) => subject_of(&work.draft, resolve.flag)?.into_iter().collect(),
+    let mut subjects: Vec<_> = statement.subject().into_iter().collect();
+    match statement {
+        Statement::Withdraw(withdraw) => {
+            subjects.extend(subject_of(&work.draft, withdraw.statement)?);
+        }
+        Statement::Resolve(resolve) => subjects.extend(subject_of(&work.draft, resolve.flag)?),
         Statement::Dispute(dispute) => {
             // The daily limit of disputes may now leave room for later ones.
             touch_later_disputes(None, position, work)?;
-            subject_of(&work.draft, dispute.flag)?.into_iter().collect()
+            subjects.extend(subject_of(&work.draft, dispute.flag)?);
         }
-        Statement::Recall(_) => {
-            begin_recall(position, work)?;
-            Vec::new()
+        Statement::Recall(_) => begin_recall(position, work)?,
+        Statement::Release(release) => {
+            subjects = subjects_flagged_in(release, charters, &work.draft)?;
         }
-        Statement::Release(release) => subjects_flagged_in(release, charters, &work.draft)?,
-        Statement::Erase(erase) => {
-            // The statement may be erased now, or no longer.
-            update_erased(erase.statement, charters, work)?;
-            Vec::new()
-        }
-        Statement::Seen(_) => Vec::new(),
-    };
+        // The statement may be erased now, or no longer.
+        Statement::Erase(erase) => update_erased(erase.statement, charters, work)?,
+        Statement::Flag(_)
+        | Statement::Cure(_)
+        | Statement::Receipt(_)
+        | Statement::Activity(_)
+        | Statement::Seen(_) => {}
+    }
 
     for subject in subjects {
         work.revisit(subject);

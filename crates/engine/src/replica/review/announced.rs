@@ -92,13 +92,12 @@ impl AnnouncedComparison {
         let evaluators = sides.map(|(charters, policies)| {
             ScheduleEvaluator::new(charters.clone(), policies, Perspective::Consortium)
         });
-        let borrowers = AnnouncedMoves::default();
         Self {
             evaluators,
             at,
             next: Some(Vec::new()),
             subjects: 0,
-            borrowers,
+            borrowers: AnnouncedMoves::default(),
         }
     }
 

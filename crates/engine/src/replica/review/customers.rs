@@ -7,8 +7,10 @@ use interlock_record::{Measure, Time};
 use super::announced::ROWS_PER_PAGE;
 use super::forecast::ForecastReplica;
 use super::{ReviewBudget, ReviewError};
-use crate::ledger::rows::{CustomerRow, StoredRow as _};
-use crate::ledger::{CUSTOMERS, Column, Ledger as _, LedgerError, end_of_prefix, reference_of_key};
+use crate::ledger::rows::CustomerRow;
+use crate::ledger::{
+    CUSTOMERS, Column, Ledger as _, LedgerError, decode_all, end_of_prefix, reference_of_key,
+};
 use crate::local::{Account, AppliedReason, ApplyInputs, MeasureMoves, Mode};
 
 /// How customers' measures differ at one time. It counts only the people whom the draft affects.
@@ -68,8 +70,7 @@ impl<'a> CustomerComparison<'a> {
             };
             from = [last.as_slice(), &[0]].concat();
 
-            let customers = rows.iter().map(|(_, value)| CustomerRow::decode(value));
-            let customers = customers.collect::<Result<Vec<_>, _>>()?;
+            let customers = decode_all::<CustomerRow>(&rows)?;
             let tags: Vec<_> = customers.iter().flat_map(CustomerRow::subjects).collect();
             let mut decided = BTreeSet::new();
             for forecast in &mut forecasts {

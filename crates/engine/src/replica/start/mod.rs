@@ -40,13 +40,6 @@ pub struct ReplicaConfig {
     pub start: SigningPrecondition,
 }
 
-/// The feed in which a replica signs, its signer, and what it waits for.
-struct Signing {
-    feed: FeedId,
-    signer: Arc<dyn Signer>,
-    start: SigningPrecondition,
-}
-
 /// The replica cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
@@ -98,12 +91,8 @@ impl Replica {
         }
 
         let is_resumed = matches!(start, SigningPrecondition::Resumed { .. });
-        let signing = Signing {
-            feed,
-            signer,
-            start,
-        };
-        let mut replica = Self::resume(ledger, charters, unsaved, signing)?;
+
+        let mut replica = Self::resume(ledger, charters, unsaved, feed, signer, start)?;
 
         let Feeds {
             charters,
@@ -133,12 +122,8 @@ impl Replica {
         feed: FeedId,
     ) -> Result<Self, LedgerError> {
         let signer = Arc::new(SigningKey::from_seed([0; 32]));
-        let signing = Signing {
-            feed,
-            signer,
-            start: SigningPrecondition::Careful { last_signed: None },
-        };
-        let replica = Self::resume(ledger, charters, Vec::new(), signing)?;
+        let start = SigningPrecondition::Careful { last_signed: None };
+        let replica = Self::resume(ledger, charters, Vec::new(), feed, signer, start)?;
         Ok(replica.without_clock_check())
     }
 
@@ -146,14 +131,11 @@ impl Replica {
         ledger: &dyn Ledger,
         charters: Charters,
         unsaved: Vec<SignedCharter>,
-        signing: Signing,
+        feed: FeedId,
+        signer: Arc<dyn Signer>,
+        start: SigningPrecondition,
     ) -> Result<Self, LedgerError> {
-        let Signing {
-            feed,
-            signer,
-            start,
-        } = signing;
-        let mut counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
+        let mut counters = CountersRow::read(ledger)?;
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);
         }
@@ -163,18 +145,13 @@ impl Replica {
         let gate = SigningGate::new(feeds.charters.newest(), &feeds, start, ledger)?;
         let mut decisions = Decisions::read(ledger, feed.member)?;
         decisions.recount_cohorts(ledger, &feeds.charters)?;
-        let publisher = Publisher::new(signer, gate);
-        let loss = Loss::read(ledger)?;
-        let returned = ReturnedRecords::read(ledger)?;
-        let checked_charter = feeds.charters.newest().clone();
-
         Ok(Self {
+            checked_charter: feeds.charters.newest().clone(),
             feeds,
             decisions,
-            publisher,
-            loss,
-            checked_charter,
-            returned,
+            publisher: Publisher::new(signer, gate),
+            loss: Loss::read(ledger)?,
+            returned: ReturnedRecords::read(ledger)?,
             defaults: DefaultWatch::default(),
             deferred: DeferredItems::default(),
             write_timers: WriteTimers::default(),

@@ -16,7 +16,6 @@ use crate::ledger::{
     Changes, Column, Ledger, LedgerError, MetaKey, index_key, number_key, number_of_key, row,
 };
 use crate::replica::Replica;
-use crate::replica::replication::accept::LoggedRecord;
 use crate::replica::replication::forks::ForkResolution;
 use crate::replica::replication::recalls::{continue_recalls, has_unfinished_recalls};
 use crate::replica::replication::revisit::{RevisitCause, is_revisited_for, revisit, revisit_all};
@@ -89,9 +88,8 @@ impl Replica {
             self.check_signature(&record)?;
 
             let header = record.header();
-            let arrival = number_of_key(key).ok_or_else(|| LedgerError::Corrupt {
-                column: Column::Log.name(),
-                what: "a key is not a valid arrival number".to_owned(),
+            let arrival = number_of_key(key).ok_or_else(|| {
+                LedgerError::corrupt(Column::Log, "a key is not a valid arrival number")
             })?;
             let index = work
                 .draft
@@ -101,15 +99,8 @@ impl Replica {
             if index.is_some_and(|index| index.arrival == arrival) {
                 let all: Vec<u32> = (0..header.statements).collect();
                 self.feeds.note_holes(arrival, &record, work);
-                self.feeds.apply_statements(
-                    &LoggedRecord {
-                        arrival,
-                        row: &row,
-                        record: &record,
-                    },
-                    &all,
-                    work,
-                )?;
+                self.feeds
+                    .apply_statements(arrival, &row, &record, &all, work)?;
             }
             restore.rebuilt = arrival;
         }
@@ -125,14 +116,19 @@ impl Replica {
     /// Whoever can change a backup can make its digests fit, but cannot forge a member's signature.
     fn check_signature(&self, record: &VerifiedRecord) -> Result<(), LedgerError> {
         let Header { feed, sequence, .. } = *record.header();
-        let corrupt = |why: &dyn std::fmt::Display| LedgerError::Corrupt {
-            column: Column::Log.name(),
-            what: format!(
-                "record {sequence} of feed {feed} is not what its member signed ({why}): the backup that it was restored from was changed"
-            ),
+        let corrupt = |why: &dyn std::fmt::Display| {
+            LedgerError::corrupt(
+                Column::Log,
+                format!(
+                    "record {sequence} of feed {feed} is not what its member signed ({why}): the backup that it was restored from was changed"
+                ),
+            )
         };
-        let named = self.feeds.charters.feed(feed);
-        let named = named.ok_or_else(|| corrupt(&"no charter version names the feed"))?;
+        let named = self
+            .feeds
+            .charters
+            .feed(feed)
+            .ok_or_else(|| corrupt(&"no charter version names the feed"))?;
         let signed = record.signed();
         let consortium = self.feeds.charters.consortium();
         verify_header(&signed.header, &signed.signature, &consortium, &named.key)

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use interlock_record::{Digest, FeedHead, FeedId, RecordId, Time};
+use interlock_record::{Digest, FeedHead, FeedId, RecordId, Time, VerifiedRecord};
 use interlock_types::claims::{HeadClaim, SignedHead};
 use sha2::{Digest as _, Sha256};
 
@@ -26,10 +26,7 @@ pub(crate) struct Heads {
 impl Heads {
     /// Reads every head from a ledger, and from where on feeds are void.
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids), LedgerError> {
-        let corrupt = |what: String| LedgerError::Corrupt {
-            column: Column::Heads.name(),
-            what,
-        };
+        let corrupt = |what: String| LedgerError::corrupt(Column::Heads, what);
         let mut feeds = BTreeMap::new();
         let mut voids = Voids::new();
         for (key, value) in ledger.all(Column::Heads)? {
@@ -128,6 +125,17 @@ pub fn record_at(
         return Ok(None);
     };
     row(ledger, &number_key(index.arrival))
+}
+
+/// The record of [`record_at`], decoded.
+pub(crate) fn verified_at(
+    ledger: &dyn Ledger,
+    feed: FeedId,
+    sequence: u64,
+) -> Result<Option<VerifiedRecord>, LedgerError> {
+    record_at(ledger, feed, sequence)?
+        .map(|row| row.verified())
+        .transpose()
 }
 
 /// Whether a record is on this node's branch of its feed (see [`forks`](crate::replica::replication::forks)).

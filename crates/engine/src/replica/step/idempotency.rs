@@ -68,10 +68,7 @@ pub(crate) fn remember(
                 .collect(),
             has_outcomes: !published.outcomes.is_empty(),
             unknown: published.unknown.clone(),
-            unapproved: None,
-            swept_at: None,
-            repaid_at: None,
-            kept_until: None,
+            ..RequestRow::default()
         };
         draft.put(request.stored_key().into(), &row);
     }

@@ -4,9 +4,8 @@ use interlock_record::Span;
 use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message;
 
-use super::super::StoredRow;
 use super::LoanRow;
-use crate::ledger::{Column, Ledger, LedgerError, row};
+use crate::ledger::{Ledger, LedgerError, row, rows_under};
 
 /// How long after its first absence a loan can end.
 const GRACE_PERIOD: Span = Span::from_days(7);
@@ -155,10 +154,7 @@ impl LoanListRow {
     /// # Errors
     /// [`LedgerError`].
     pub fn all(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
-        let rows = ledger.prefix(Column::Meta, Self::PREFIX)?;
-        rows.iter()
-            .map(|(_, value)| <Self as StoredRow>::decode(value))
-            .collect()
+        rows_under(ledger, Self::PREFIX)
     }
 
     /// Whether an edition has been finished.

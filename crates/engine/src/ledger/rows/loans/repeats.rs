@@ -6,8 +6,8 @@
 use interlock_types::loans::LoanState;
 use prost::Message;
 
+use super::super::StoredRow;
 use super::super::compact::{Reader, Writer};
-use super::super::{StoredRow, corrupt};
 use super::{DatedState, ImportMark, LoanRow};
 use crate::ledger::{Column, LedgerError};
 
@@ -43,7 +43,7 @@ impl StoredRow for PackedLoanRow {
     fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
         Message::decode(bytes)
             .map(Self)
-            .map_err(|error| corrupt(Self::COLUMN, &error))
+            .map_err(|error| LedgerError::corrupt(Self::COLUMN, error))
     }
 }
 
@@ -59,7 +59,10 @@ impl StoredRow for LoanRow {
         let count = row.state_count();
         row.unpack(|_| true);
         if row.history.len() != count {
-            return Err(corrupt(Self::COLUMN, &"a malformed run of loan states"));
+            return Err(LedgerError::corrupt(
+                Self::COLUMN,
+                "a malformed run of loan states",
+            ));
         }
         Ok(row)
     }

@@ -10,7 +10,7 @@ use crate::ledger::rows::{IndexRow, LogRow, StoredRow};
 use crate::ledger::{
     Column, Ledger, LedgerError, end_of_prefix, feed_key, index_key, number_key, row,
 };
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::{record_at, verified_at};
 
 /// How many rows of the index are read at once.
 const ROWS_AT_ONCE: usize = 64;
@@ -103,14 +103,13 @@ pub(crate) fn recalled_subjects(
 fn first_since(
     time: Time,
     feed: FeedId,
-    earlier: u64,
+    mut earlier: u64,
     ledger: &dyn Ledger,
 ) -> Result<u64, LedgerError> {
     let is_earlier = |sequence: u64| -> Result<bool, LedgerError> {
-        let row = record_at(ledger, feed, sequence)?;
-        row.map_or(Ok(false), |row| Ok(row.verified()?.header().time < time))
+        Ok(verified_at(ledger, feed, sequence)?.is_some_and(|it| it.header().time < time))
     };
-    let mut earlier = earlier;
+
     let mut step = 1;
     while is_earlier(earlier + step)? {
         earlier += step;
@@ -130,9 +129,11 @@ fn first_since(
 
 fn record_of_index(ledger: &dyn Ledger, value: &[u8]) -> Result<LogRow, LedgerError> {
     let arrival = IndexRow::decode(value)?.arrival;
-    row::<LogRow>(ledger, &number_key(arrival))?.ok_or_else(|| LedgerError::Corrupt {
-        column: Column::Index.name(),
-        what: format!("no record with arrival number {arrival}"),
+    row::<LogRow>(ledger, &number_key(arrival))?.ok_or_else(|| {
+        LedgerError::corrupt(
+            Column::Index,
+            format!("no record with arrival number {arrival}"),
+        )
     })
 }
 

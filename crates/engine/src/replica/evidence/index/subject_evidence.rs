@@ -20,6 +20,18 @@ pub struct SubjectEvidence {
     pub ids: Ids<StatementId>,
 }
 
+impl SubjectEvidence {
+    /// Assembles the evidence from eligible statements, which are in the order of their positions.
+    pub(crate) fn of(statements: Vec<PositionedStatement>) -> Self {
+        let (evidence, ids) = assemble(&statements);
+        Self {
+            statements,
+            evidence,
+            ids,
+        }
+    }
+}
+
 /// Reads the evidence on a subject: the statements that concern it and count.
 ///
 /// # Errors
@@ -46,12 +58,7 @@ pub(crate) fn subject_evidence_by(
             statements.push(placed);
         }
     }
-    let (evidence, ids) = assemble(&statements);
-    Ok(SubjectEvidence {
-        statements,
-        evidence,
-        ids,
-    })
+    Ok(SubjectEvidence::of(statements))
 }
 
 /// Adds a statement to the evidence on a subject, which is decided anew in this step.

@@ -118,10 +118,7 @@ impl DelayedReport {
     }
 
     fn read(bytes: &[u8]) -> Result<Self, LedgerError> {
-        Self::decode(bytes).map_err(|why| LedgerError::Corrupt {
-            column: "meta",
-            what: why.to_string(),
-        })
+        Self::decode(bytes).map_err(|why| LedgerError::corrupt(Column::Meta, why))
     }
 }
 

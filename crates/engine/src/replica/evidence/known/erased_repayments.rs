@@ -51,12 +51,11 @@ pub(crate) fn keep_repayment(
             .draft
             .row::<RequestRow>(&key)?
             .and_then(|row| row.repaid_at);
-        let time = work.now.micros();
         let repaid_at = earlier.max(Some(at.micros()));
         work.draft.put(
             key,
             &RequestRow {
-                time,
+                time: work.now.micros(),
                 repaid_at,
                 ..RequestRow::default()
             },

@@ -10,18 +10,18 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use interlock_record::{
-    Cure, CureKind, DisputeGround, FeedNumber, Flag, Measure, MemberId, Position, Reason,
-    Statement, StatementId, SubjectTag, Time, WithdrawCause,
+    Cure, CureKind, DisputeGround, Flag, Measure, MemberId, Position, Reason, Statement,
+    StatementId, SubjectTag, Time, WithdrawCause,
 };
 use interlock_rules::charter::Charters;
-use interlock_rules::evidence::{PositionedStatement, assemble};
+use interlock_rules::evidence::PositionedStatement;
 use interlock_rules::policy::Policy;
 use interlock_rules::timeline::{
     ClosedDispute, DisputeState, EvaluationContext, FlagStatus, closed_disputes, dispute_state,
     timeline,
 };
 
-use crate::ledger::rows::{LoanRow, PackedLoanRow};
+use crate::ledger::rows::{LoanRow, LocalRow, PackedLoanRow};
 use crate::ledger::{Ledger, LedgerError, loan_key, row};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 
@@ -50,6 +50,11 @@ pub struct EvidenceReader<'a> {
 impl<'a> EvidenceReader<'a> {
     pub(crate) fn policy(self) -> &'a Policy {
         self.charters.policy_at(self.now)
+    }
+
+    /// What only this member knows about a subject.
+    pub(crate) fn local(self, tag: SubjectTag) -> Result<LocalRow, LedgerError> {
+        Ok(row(self.ledger, tag.as_bytes())?.unwrap_or_default())
     }
 
     /// The consortium's view of evidence.
@@ -348,14 +353,9 @@ impl<'a> TagHistory<'a> {
                 *case = self.signed_case(case);
             }
 
-            let member = self.reader.member;
-            let feed = FeedNumber(u32::MAX);
             let position = Position {
-                time,
-                member,
-                feed,
-                sequence: u64::MAX,
                 index,
+                ..Position::last(self.reader.member, time)
             };
             placed.push(PositionedStatement {
                 position,
@@ -365,16 +365,7 @@ impl<'a> TagHistory<'a> {
             });
         }
 
-        let (evidence, ids) = assemble(&placed);
-        Self::new(
-            self.reader,
-            self.tag,
-            SubjectEvidence {
-                statements: placed,
-                evidence,
-                ids,
-            },
-        )
+        Self::new(self.reader, self.tag, SubjectEvidence::of(placed))
     }
 
     /// The text that this member signs for a case number on this tag.

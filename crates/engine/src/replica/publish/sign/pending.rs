@@ -33,19 +33,10 @@ struct StoredBatch {
     #[prost(message, repeated, tag = "4")]
     rest: Vec<StoredBody>,
     #[prost(message, repeated, tag = "5")]
-    cases: Vec<StoredCase>,
+    cases: Vec<StoredSalted>,
     /// The effect and the approval, for the audit entries.
     #[prost(message, optional, tag = "6")]
     context: Option<AuditFacts>,
-}
-
-/// The case number of an activity or flag.
-#[derive(Clone, PartialEq, Message)]
-struct StoredCase {
-    #[prost(bytes = "vec", tag = "1")]
-    salt: Vec<u8>,
-    #[prost(bytes = "vec", tag = "2")]
-    sealed: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -104,15 +95,16 @@ struct StoredAttestation {
 #[derive(Clone, PartialEq, Message)]
 struct StoredBody {
     #[prost(message, repeated, tag = "1")]
-    statements: Vec<StoredStatement>,
+    statements: Vec<StoredSalted>,
 }
 
+/// A statement, or its sealed case number, with the statement's salt.
 #[derive(Clone, PartialEq, Message)]
-struct StoredStatement {
+struct StoredSalted {
     #[prost(bytes = "vec", tag = "1")]
     salt: Vec<u8>,
     #[prost(bytes = "vec", tag = "2")]
-    statement: Vec<u8>,
+    bytes: Vec<u8>,
 }
 
 impl SigningBatch {
@@ -129,10 +121,10 @@ impl SigningBatch {
             signature: Signature([0; 64]),
             body: body.to_vec(),
         };
-        let case = |(salt, sealed): (&[u8; SALT_BYTES], &Vec<u8>)| StoredCase {
+        let cases = self.cases.iter().map(|(salt, sealed)| StoredSalted {
             salt: salt.to_vec(),
-            sealed: sealed.clone(),
-        };
+            bytes: sealed.clone(),
+        });
 
         let kept = StoredBatch {
             callers: self
@@ -147,7 +139,7 @@ impl SigningBatch {
                 .collect(),
             record: record.encode(),
             rest: self.rest.iter().map(|body| write_body(body)).collect(),
-            cases: self.cases.iter().map(case).collect(),
+            cases: cases.collect(),
             context: (!attestations.is_empty()).then(|| context.clone()),
         };
         kept.encode_to_vec()
@@ -219,9 +211,9 @@ fn read_skipped(
 }
 
 fn write_body(body: &[SaltedStatement]) -> StoredBody {
-    let statements = body.iter().map(|(salt, statement)| StoredStatement {
+    let statements = body.iter().map(|(salt, statement)| StoredSalted {
         salt: salt.to_vec(),
-        statement: statement.clone(),
+        bytes: statement.clone(),
     });
     StoredBody {
         statements: statements.collect(),
@@ -266,6 +258,7 @@ impl Publisher {
         {
             return None;
         }
+        let read_body = |body: StoredBody| body.statements.into_iter().map(read_salted).collect();
         let rest = rest.into_iter().map(read_body).collect::<Option<_>>()?;
 
         let mut callers_of_batch = Vec::new();
@@ -295,10 +288,7 @@ impl Publisher {
             });
         }
 
-        let cases = cases
-            .into_iter()
-            .filter_map(|it| Some((it.salt.try_into().ok()?, it.sealed)));
-        let cases = cases.collect();
+        let cases = cases.into_iter().filter_map(read_salted).collect();
         let batch = SigningBatch {
             callers: callers_of_batch,
             cases,
@@ -318,9 +308,8 @@ impl Publisher {
     }
 }
 
-fn read_body(body: StoredBody) -> Option<Vec<SaltedStatement>> {
-    let salted = |it: StoredStatement| Some((it.salt.try_into().ok()?, it.statement));
-    body.statements.into_iter().map(salted).collect()
+fn read_salted(stored: StoredSalted) -> Option<([u8; SALT_BYTES], Vec<u8>)> {
+    Some((stored.salt.try_into().ok()?, stored.bytes))
 }
 
 fn read_attestation(number: u64, kept: StoredAttestation) -> Attestation {

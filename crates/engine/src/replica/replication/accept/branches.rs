@@ -12,7 +12,7 @@ use crate::replica::replication::forks::{
     FeedBranches, Lineage, RecordRef, SeenOrder, branch_record, head_at,
 };
 use crate::replica::replication::revisit::revisit_feed;
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::{record_at, verified_at};
 use crate::replica::step::journal::JournalEvent;
 use crate::replica::step::work::Work;
 
@@ -239,10 +239,9 @@ impl Feeds {
         self.forks.links.insert(place, header, feed);
         work.counters.arrivals += 1;
         let arrival = work.counters.arrivals;
-        let received_at = work.now.micros();
         let row = LogRow {
             record: record.signed().encode(),
-            received_at,
+            received_at: work.now.micros(),
             ..LogRow::default()
         };
         work.draft.put(number_key(arrival), &row);
@@ -377,10 +376,9 @@ impl Feeds {
             let Some(index) = work.draft.row::<IndexRow>(&key)? else {
                 continue;
             };
-            let Some(row) = record_at(&work.draft, feed, sequence)? else {
+            let Some(record) = verified_at(&work.draft, feed, sequence)? else {
                 continue;
             };
-            let record = row.verified()?;
             self.retract_statements(index.arrival, &record, work)?;
 
             work.draft.remove(Column::Index, key);

@@ -277,21 +277,20 @@ impl Feeds {
 }
 
 fn save(signed: &SignedCharter, charters: &Charters, work: &mut Work<'_>) {
-    let row = to_row(signed);
+    let row = CharterRow {
+        document: signed.document.clone(),
+        signatures: signed
+            .signatures
+            .iter()
+            .map(CharterSignatureRow::from)
+            .collect(),
+    };
     let charter = charters
         .known()
         .find(|charter| charter.text == signed.document);
     if let Some(charter) = charter {
         work.draft
             .put(charter_key(charter.version, charter.id()), &row);
-    }
-}
-
-fn to_row(signed: &SignedCharter) -> CharterRow {
-    let signatures = signed.signatures.iter().map(CharterSignatureRow::from);
-    CharterRow {
-        document: signed.document.clone(),
-        signatures: signatures.collect(),
     }
 }
 
@@ -338,10 +337,7 @@ impl CharterRow {
 }
 
 pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerError {
-    LedgerError::Corrupt {
-        column: Column::Charters.name(),
-        what: what.to_string(),
-    }
+    LedgerError::corrupt(Column::Charters, what)
 }
 
 /// Reads every signed version in a ledger from `version` on, lower ones first.

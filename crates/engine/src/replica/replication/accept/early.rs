@@ -17,12 +17,10 @@ impl EarlyRecords {
     /// Keeps a record; of two with one sequence number, the first.
     pub(super) fn keep(&mut self, from: MemberId, record: VerifiedRecord) {
         let header = record.header();
-        let feed = header.feed;
-        let sequence = header.sequence;
         self.0
-            .entry(feed)
+            .entry(header.feed)
             .or_default()
-            .entry(sequence)
+            .entry(header.sequence)
             .or_insert((from, record));
     }
 

@@ -7,7 +7,7 @@ use interlock_record::{FeedId, Header};
 
 use crate::ledger::rows::{CountersRow, LogRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerError, MetaKey, end_of_prefix, feed_key, number_key, number_of_key, row,
+    Column, Ledger, LedgerError, end_of_prefix, feed_key, number_key, number_of_key,
 };
 use crate::replica::step::heads::record_at;
 use crate::replica::step::work::Work;
@@ -27,12 +27,14 @@ pub fn latest_held(
     feed: FeedId,
     mut last: u64,
 ) -> Result<Option<(u64, LogRow)>, LedgerError> {
-    let counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
+    let counters = CountersRow::read(ledger)?;
     let end = end_of_prefix(&prefix(feed));
     while last > 0 {
         if counters.held_indexed == counters.held {
-            let next = ledger.range(Column::Meta, &key(feed, last), &end, 1)?.pop();
-            let next = next.and_then(|(key, _)| key.last_chunk().copied());
+            let next = ledger
+                .range(Column::Meta, &key(feed, last), &end, 1)?
+                .pop()
+                .and_then(|(key, _)| key.last_chunk().copied());
             let Some(next) = next else { break };
             last = !u64::from_be_bytes(next);
         }

@@ -38,7 +38,6 @@ pub(crate) use charters::corrupt_charter;
 pub use charters::{CharterReader, signed_charters};
 pub use held::latest_held;
 pub(crate) use records::Acceptance;
-pub(crate) use statements::LoggedRecord;
 
 /// The state of all feeds: heads, deferred records, forks, and the claims of peers.
 #[derive(Debug)]
@@ -191,8 +190,12 @@ impl Feeds {
     /// Pulls missing records from peers, and missing content from those that are still free.
     pub(crate) fn pull_missing(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
         self.early.retain(|feed| self.gossip.is_pulled(feed));
-        let waiting = self.deferred.keys().copied();
-        let blocked: BTreeSet<FeedId> = waiting.filter(|feed| self.awaits_upgrade(*feed)).collect();
+        let blocked: BTreeSet<FeedId> = self
+            .deferred
+            .keys()
+            .copied()
+            .filter(|feed| self.awaits_upgrade(*feed))
+            .collect();
         let Self {
             charters,
             heads,

@@ -8,10 +8,10 @@ use interlock_record::{
 
 use crate::ledger::rows::{ForkRow, IndexRow, LogRow};
 use crate::ledger::{LedgerError, fork_key, hole_key, hole_of_key, index_key, number_key};
-use crate::replica::replication::accept::{Feeds, LoggedRecord};
+use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::{close_hole, holes_of};
 use crate::replica::replication::forks::ForkPoint;
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::{record_at, verified_at};
 use crate::replica::step::interface::Effect;
 use crate::replica::step::journal::JournalEvent;
 use crate::replica::step::work::Work;
@@ -279,12 +279,10 @@ impl Feeds {
         work.counters.statements += u64::from(header.statements);
         let arrival = work.counters.arrivals;
         let day_before = self.volumes.count_day(record);
-        let received_at = work.now.micros();
         let journaled = work.next_entry();
-        let bytes = record.signed().encode();
         let row = LogRow {
-            record: bytes,
-            received_at,
+            record: record.signed().encode(),
+            received_at: work.now.micros(),
             held,
             day_before,
             journaled,
@@ -293,10 +291,9 @@ impl Feeds {
         };
         work.draft.put(number_key(arrival), &row);
 
-        let id = record.id().0.to_vec();
         let index = IndexRow {
             arrival,
-            id,
+            id: record.id().0.to_vec(),
             time: Some(header.time.micros()),
             flags: header.flags,
         };
@@ -313,15 +310,7 @@ impl Feeds {
         self.note_holes(arrival, record, work);
         self.note_unmoved(record, work)?;
         let all: Vec<u32> = (0..header.statements).collect();
-        self.apply_statements(
-            &LoggedRecord {
-                arrival,
-                row: &row,
-                record,
-            },
-            &all,
-            work,
-        )?;
+        self.apply_statements(arrival, &row, record, &all, work)?;
 
         if self.forks.was_awaited(feed, header.sequence) {
             self.update_finality(feed, work)?;
@@ -374,15 +363,14 @@ impl Feeds {
     ) -> Result<(), LedgerError> {
         let feed = header.header().feed;
         let sequence = header.header().sequence;
-        let Some(row) = record_at(&work.draft, feed, sequence)? else {
+        let Some(known) = verified_at(&work.draft, feed, sequence)? else {
             return Ok(());
         };
-        let known = row.verified()?;
         if known.id() != header.id() {
             let SignedHeader { header, signature } = header.signed().clone();
-            let known = (known.signed().header.clone(), known.signed().signature);
+            let known = known.into_signed();
             let proof = ForkProof {
-                a: known,
+                a: (known.header, known.signature),
                 b: (header, signature),
             };
             self.note_fork(feed, sequence, &proof, work)?;
@@ -447,20 +435,13 @@ impl Feeds {
         }
         row.record = signed.encode();
         row.journaled = work.next_entry();
-        let Some(arrival) = replace_log_row(feed, sequence, &row, work)? else {
+        let Some(IndexRow { arrival, .. }) = work.draft.row(&index_key(feed, sequence))? else {
             return Ok(());
         };
+        work.draft.put(number_key(arrival), &row);
 
         // As if they arrived only now: statements that refer to them are waiting.
-        self.apply_statements(
-            &LoggedRecord {
-                arrival,
-                row: &row,
-                record,
-            },
-            &filled,
-            work,
-        )
+        self.apply_statements(arrival, &row, record, &filled, work)
     }
 
     /// Proofs of equivocation have arrived.
@@ -515,20 +496,4 @@ pub(crate) fn fork_proof(a: &SignedRecord, b: &SignedRecord) -> ForkProof {
         a: (a.header.clone(), a.signature),
         b: (b.header.clone(), b.signature),
     }
-}
-
-/// Replaces the log row of a record on this node's branch; returns its arrival number, if there is
-/// one.
-fn replace_log_row(
-    feed: FeedId,
-    sequence: u64,
-    row: &LogRow,
-    work: &mut Work<'_>,
-) -> Result<Option<u64>, LedgerError> {
-    let index = work.draft.row::<IndexRow>(&index_key(feed, sequence))?;
-    let arrival = index.map(|index| index.arrival);
-    if let Some(arrival) = arrival {
-        work.draft.put(number_key(arrival), row);
-    }
-    Ok(arrival)
 }

@@ -36,15 +36,14 @@ impl Feeds {
                 .remove(Column::Targets, target_key(id, arrival, index));
             let Ok(statement) = decoded else { continue };
             let position = record.position(index);
+            if let Some(subject) = statement.subject() {
+                remove_evidence(subject, position, id, work)?;
+            }
             match &statement {
-                Statement::Flag(flag) => remove_evidence(flag.subject, position, id, work)?,
-                Statement::Cure(cure) => remove_evidence(cure.subject, position, id, work)?,
-                Statement::Receipt(receipt) => {
-                    remove_evidence(receipt.subject, position, id, work)?;
-                }
-                Statement::Activity(activity) => {
-                    remove_evidence(activity.subject, position, id, work)?;
-                }
+                Statement::Flag(_)
+                | Statement::Cure(_)
+                | Statement::Receipt(_)
+                | Statement::Activity(_) => {}
                 Statement::Withdraw(withdraw) => {
                     remove_reference(withdraw.statement, position, id, work)?;
                 }
@@ -60,10 +59,14 @@ impl Feeds {
                 Statement::Recall(recall) => {
                     work.draft.remove(Column::Recalls, recall_key(position));
                     // All at once: the records of another branch come next.
-                    let limits = &mut { SearchLimits::NONE };
-                    let recall = (recall, position);
-                    let charters = &self.charters;
-                    let found = recalled_subjects(recall, &[], limits, charters, &work.draft)?;
+                    let mut limits = SearchLimits::NONE;
+                    let found = recalled_subjects(
+                        (recall, position),
+                        &[],
+                        &mut limits,
+                        &self.charters,
+                        &work.draft,
+                    )?;
                     for subject in found.subjects {
                         remove_evidence(subject, position, id, work)?;
                     }

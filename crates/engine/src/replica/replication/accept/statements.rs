@@ -25,13 +25,6 @@ use crate::replica::replication::recalls::begin_recall;
 use crate::replica::step::journal::{JournalEvent, LogPlace};
 use crate::replica::step::work::Work;
 
-/// An accepted record and its log row.
-pub(crate) struct LoggedRecord<'a> {
-    pub arrival: u64,
-    pub row: &'a LogRow,
-    pub record: &'a VerifiedRecord,
-}
-
 /// An accepted statement, to be added to evidence.
 struct AcceptedStatement<'a> {
     /// The arrival number of its record.
@@ -50,15 +43,12 @@ impl Feeds {
     /// Applies those statements of an accepted record that have these indices.
     pub(crate) fn apply_statements(
         &mut self,
-        logged: &LoggedRecord<'_>,
+        arrival: u64,
+        log: &LogRow,
+        record: &VerifiedRecord,
         indices: &[u32],
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
-        let LoggedRecord {
-            arrival,
-            row: log,
-            record,
-        } = *logged;
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let charters = self.charters.clone();
@@ -97,10 +87,9 @@ impl Feeds {
             let statement = match decoded {
                 Ok(statement) => statement,
                 Err(why) => {
-                    let code = why.code().to_owned();
                     let place = LogPlace { arrival, index };
                     work.events.push(JournalEvent::Inert {
-                        code,
+                        code: why.code().to_owned(),
                         id,
                         feed,
                         sequence,
@@ -260,15 +249,15 @@ fn apply_statement(
                 // What was wrong may be erased at once.
                 update_erased(withdraw.statement, charters, work)?;
             }
-            Ok(named.journaled())
+            Ok(journaled(named))
         }
         Statement::Dispute(dispute) => {
             work.disputes.push(dispute.clone());
             let named = add_reference(dispute.flag, accepted, work)?;
-            count_dispute(named.subject(), accepted, work)?;
-            Ok(named.journaled())
+            count_dispute(named.map(|(_, subject)| subject), accepted, work)?;
+            Ok(journaled(named))
         }
-        Statement::Resolve(resolve) => Ok(add_reference(resolve.flag, accepted, work)?.journaled()),
+        Statement::Resolve(resolve) => add_reference(resolve.flag, accepted, work).map(journaled),
         Statement::Recall(_) => {
             let key = recall_key(accepted.position);
             work.draft.put_statement(Column::Recalls, key, accepted.row);
@@ -289,31 +278,11 @@ impl AcceptedStatement<'_> {
     }
 }
 
-/// What a statement refers to.
-enum Named {
-    /// Nothing that is known, or that it may refer to.
-    Nothing,
-    /// A flag or a cure of this subject.
-    Evidence(SubjectTag),
-    /// An activity of this subject. The member that answers for it is the one at which the subject applied.
-    Activity(SubjectTag),
-}
-
-impl Named {
-    const fn subject(&self) -> Option<SubjectTag> {
-        match self {
-            Self::Nothing => None,
-            Self::Evidence(subject) | Self::Activity(subject) => Some(*subject),
-        }
-    }
-
-    /// The subject that the journal tells.
-    const fn journaled(&self) -> Option<SubjectTag> {
-        match self {
-            Self::Evidence(subject) => Some(*subject),
-            Self::Nothing | Self::Activity(_) => None,
-        }
-    }
+/// The subject that the journal shows for a reference to `named`. It must not reveal who applied at
+/// which member, so that of an activity is left out.
+fn journaled(named: Option<(TargetKind, SubjectTag)>) -> Option<SubjectTag> {
+    let (kind, subject) = named?;
+    (kind != TargetKind::Activity).then_some(subject)
 }
 
 /// Adds a flag, a cure or an activity, and the statements that referred to it before it arrived.
@@ -372,23 +341,22 @@ fn add_reference(
     named: StatementId,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<Named, LedgerError> {
+) -> Result<Option<(TargetKind, SubjectTag)>, LedgerError> {
     if work.uses_counter {
         work.contested.insert(named);
     }
 
     let target = target(&work.draft, named)?;
     match target.as_ref().map(|target| (target.kind, target.subject)) {
-        Some((TargetKind::Flag | TargetKind::Cure, Some(subject))) => {
+        Some((
+            kind @ (TargetKind::Flag | TargetKind::Cure | TargetKind::Activity),
+            Some(subject),
+        )) => {
             add_evidence(subject, accepted.row, work)?;
-            Ok(Named::Evidence(subject))
-        }
-        Some((TargetKind::Activity, Some(subject))) => {
-            add_evidence(subject, accepted.row, work)?;
-            Ok(Named::Activity(subject))
+            Ok(Some((kind, subject)))
         }
         None | Some((TargetKind::Missing, _)) if mutated(Mutant::EarlyWithdrawalForgotten) => {
-            Ok(Named::Nothing)
+            Ok(None)
         }
         None | Some((TargetKind::Missing, _)) => {
             let mut awaited = work
@@ -397,10 +365,10 @@ fn add_reference(
                 .unwrap_or_default();
             awaited.by.push(accepted.row.clone());
             work.draft.put(named.0.to_vec(), &awaited);
-            Ok(Named::Nothing)
+            Ok(None)
         }
         // The target is none of these: the statement is inert.
-        _ => Ok(Named::Nothing),
+        _ => Ok(None),
     }
 }
 

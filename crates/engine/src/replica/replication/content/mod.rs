@@ -17,7 +17,7 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Time, VerifiedRecord};
 use interlock_rules::charter::Charters;
 
-use crate::ledger::{Column, EXPIRIES, Ledger, LedgerError};
+use crate::ledger::{Column, EXPIRIES, Ledger, LedgerError, pages};
 use crate::replica::replication::erasure::note_holes;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;
@@ -72,20 +72,21 @@ pub(crate) struct ContentSearch {
 impl ContentSearch {
     pub(crate) fn open(ledger: &dyn Ledger, own: MemberId) -> Result<Self, LedgerError> {
         let mut count = 0;
-        let mut next = Vec::new();
-        loop {
-            let mut page = ledger.range(Column::Holes, &next, EXPIRIES, COUNTED_AT_ONCE)?;
-            count += page.len() as u64;
-            let Some((last, _)) = page.pop() else {
-                return Ok(Self {
-                    own: Some(own),
-                    count,
-                    generation: 1,
-                    ..Self::default()
-                });
-            };
-            next = [&last[..], &[0]].concat();
+        for page in pages(
+            ledger,
+            Column::Holes,
+            Vec::new(),
+            EXPIRIES.to_vec(),
+            COUNTED_AT_ONCE,
+        ) {
+            count += page?.len() as u64;
         }
+        Ok(Self {
+            own: Some(own),
+            count,
+            generation: 1,
+            ..Self::default()
+        })
     }
 
     /// How many statements lack their content here.

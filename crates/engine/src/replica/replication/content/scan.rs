@@ -93,17 +93,14 @@ impl PeerScan {
         }
         let is_full = is_over(self.full_pass);
         if self.pass.is_none() && (is_full || self.answered < generation) {
-            let next = Vec::new();
-            let unconfirmed = None;
-            let head = None;
             self.pass = Some(Pass {
                 generation,
                 began_at: now,
                 pages: 0,
                 is_full,
-                next,
-                unconfirmed,
-                head,
+                next: Vec::new(),
+                unconfirmed: None,
+                head: None,
             });
         }
         // Waiting for another peer's turn is not its fault.

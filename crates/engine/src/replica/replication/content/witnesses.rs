@@ -10,7 +10,7 @@ use super::ContentSearch;
 use crate::ledger::rows::{IndexRow, MissingContentRow, StoredRow as _};
 use crate::ledger::{Column, Ledger, LedgerError, hole_key, hole_of_key, index_key, row};
 use crate::replica::replication::erasure::{Hole, Witnesses};
-use crate::replica::step::heads::record_at;
+use crate::replica::step::heads::verified_at;
 use crate::replica::step::work::Work;
 
 /// Each group but this node's own, and the record of one feed up to which it has confirmed.
@@ -139,8 +139,6 @@ fn id_and_time(
         return Ok(known);
     }
     // The index row may lack the time.
-    let record = record_at(ledger, feed, sequence)?
-        .map(|row| row.verified())
-        .transpose()?;
+    let record = verified_at(ledger, feed, sequence)?;
     Ok(record.map(|record| (record.id(), record.header().time)))
 }

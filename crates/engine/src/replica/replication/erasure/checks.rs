@@ -97,8 +97,7 @@ impl StoredChecks {
         work: &mut Work<'_>,
     ) -> Result<(), LedgerError> {
         let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
-        let borrower = loan.map_or_default(|it| it.0.borrower());
-        let reported: Vec<_> = borrower.into_iter().flat_map(|it| it.all).collect();
+        let reported = loan.map_or_default(|it| it.0.borrower_tags());
         let tags = if reported.contains(&subject) {
             reported
         } else {
@@ -189,7 +188,7 @@ pub(crate) fn is_reported(
     work: &Work<'_>,
 ) -> Result<bool, LedgerError> {
     let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
-    Ok(loan.is_some_and(|row| row.0.borrower().iter().any(|it| it.all.contains(&tag))))
+    Ok(loan.is_some_and(|row| row.0.borrower_tags().contains(&tag)))
 }
 
 /// Removes each application's checks up to a time, and the loans' summaries of them. That includes the checks of

@@ -3,7 +3,7 @@
 //! records could quietly drop content. [`content`](super::super::content) asks peers for it.
 
 use interlock_record::{
-    Entry, FeedId, MemberId, RecordId, Statement, StatementId, Time, VerifiedRecord, WithdrawCause,
+    Entry, FeedId, RecordId, Statement, StatementId, Time, VerifiedRecord, WithdrawCause,
     statement_id,
 };
 use interlock_rules::charter::Charters;
@@ -86,10 +86,7 @@ impl Hole {
         charters: &Charters,
         work: &Work<'_>,
     ) -> Result<bool, LedgerError> {
-        Ok(
-            witnesses_needed(self.id(), (self.feed.member, self.record.1), charters, work)?
-                .is_some(),
-        )
+        Ok(witnesses_needed(self, charters, work)?.is_some())
     }
 
     /// Closes the hole if the witnesses show that its content is destroyed; returns whether they do.
@@ -101,7 +98,7 @@ impl Hole {
     ) -> Result<bool, LedgerError> {
         let id = self.id();
         let is_destroyed = witnesses.are_majority()
-            && match witnesses_needed(id, (self.feed.member, self.record.1), charters, work)? {
+            && match witnesses_needed(self, charters, work)? {
                 None => false,
                 Some(Quorum::Majority) => true,
                 Some(Quorum::All) => witnesses.lacking == witnesses.groups,
@@ -132,14 +129,14 @@ enum Quorum {
 /// Old content may have been an activity, which is destroyed everywhere with age. And an issuer may
 /// erase a mistake at once, but without the content this node cannot tell whether a recall covered it.
 fn witnesses_needed(
-    id: StatementId,
-    (issuer, time): (MemberId, Time),
+    hole: &Hole,
     charters: &Charters,
     work: &Work<'_>,
 ) -> Result<Option<Quorum>, LedgerError> {
-    if may_be_aged(time, work.horizon()) {
+    if may_be_aged(hole.record.1, work.horizon()) {
         return Ok(Some(Quorum::Majority));
     }
+    let id = hole.id();
     let Some(erasure) = work.draft.row::<ErasureRow>(id.as_bytes())? else {
         return Ok(None);
     };
@@ -153,7 +150,7 @@ fn witnesses_needed(
     let mut is_withdrawn = false;
     let mut eligibility = Eligibility::new(&work.draft, charters);
     let rows = erasure.erases.iter().chain(&references);
-    for row in rows.filter(|row| row.position.member == issuer) {
+    for row in rows.filter(|row| row.position.member == hole.feed.member) {
         let (placed, None) = eligibility.check(row)? else {
             continue;
         };

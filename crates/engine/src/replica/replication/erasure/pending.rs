@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use interlock_record::StatementId;
 
 use crate::ledger::rows::{CountersRow, ErasureRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, MetaKey, PENDING_ERASURES, row};
+use crate::ledger::{Column, Ledger, LedgerError, PENDING_ERASURES};
 use crate::replica::step::work::Work;
 
 /// The most erasures that one step reads to rebuild the index.
@@ -26,7 +26,7 @@ impl PendingErasures {
     pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
         let rows = ledger.prefix(Column::Meta, PENDING_ERASURES)?;
         let ids = rows.iter().map(|(key, _)| &key[PENDING_ERASURES.len()..]);
-        let counters: CountersRow = row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
+        let counters = CountersRow::read(ledger)?;
         let is_complete = counters.has_erasure_index || counters.arrivals == 0;
         Ok(Self {
             ids: ids.filter_map(StatementId::from_slice).collect(),

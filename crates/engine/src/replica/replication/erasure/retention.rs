@@ -22,7 +22,7 @@ use crate::ledger::{
     Column, Ledger, LedgerError, end_of_prefix, feed_key, place_of_retained, retained_key,
     retained_prefix, row,
 };
-use crate::replica::step::heads::{head_of, on_line, record_at};
+use crate::replica::step::heads::{head_of, on_line, record_at, verified_at};
 use crate::replica::step::interface::RetentionMark;
 use crate::replica::step::work::Work;
 use check::{Cutoffs, RetentionCheck, Verdict};
@@ -98,7 +98,7 @@ impl RetentionRound {
             };
             let stored: RetentionRow = row(ledger, &feed_key(feed))?.unwrap_or_default();
             let through =
-                read(ledger, feed, stored.scanned())?.map(|it| (stored.scanned(), it.id()));
+                verified_at(ledger, feed, stored.scanned())?.map(|it| (stored.scanned(), it.id()));
             let next_key = Some(retained_prefix(feed));
             feeds.push(FeedScan {
                 feed,
@@ -234,7 +234,7 @@ impl Part<'_> {
                     .as_ref()
                     .is_some_and(|it| it.header().sequence == sequence);
                 if !is_loaded {
-                    record = read(ledger, scan.feed, sequence)?;
+                    record = verified_at(ledger, scan.feed, sequence)?;
                 }
                 if let Some(record) = &record {
                     next = self.check(record, index)?;
@@ -255,7 +255,7 @@ impl Part<'_> {
         let mut checked = 0;
         while checked < most && self.has_room() {
             let sequence = scan.scanned() + 1;
-            let record = read(self.check.ledger, scan.feed, sequence)?;
+            let record = verified_at(self.check.ledger, scan.feed, sequence)?;
             let Some(record) = record.filter(|it| it.header().time <= self.check.cutoffs.signed_by)
             else {
                 return Ok(false);
@@ -294,16 +294,6 @@ impl Part<'_> {
             (header.sequence, index),
         )))
     }
-}
-
-fn read(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    sequence: u64,
-) -> Result<Option<VerifiedRecord>, LedgerError> {
-    record_at(ledger, feed, sequence)?
-        .map(|row| row.verified())
-        .transpose()
 }
 
 /// How many statements a feed has made on the day of `now`.

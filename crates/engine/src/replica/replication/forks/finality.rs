@@ -5,15 +5,14 @@ mod line_cache;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{FeedId, FeedNumber, MemberId, RecordId, SeenHead, Statement};
+use interlock_record::{FeedId, MemberId, RecordId, SeenHead, Statement};
 use interlock_rules::charter::Charters;
 use interlock_rules::finality::{NamedHeights, last_counted, needed, witnesses};
-use line_cache::CachedLine;
 
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
 use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
 use crate::replica::replication::forks::{FeedBranches, Forks, RecordRef};
-use crate::replica::step::heads::{Heads, on_line, record_at};
+use crate::replica::step::heads::{Heads, on_line, verified_at};
 use crate::replica::step::work::Work;
 
 /// Of the heads of one feed that another feed has named, only the latest so many count.
@@ -24,8 +23,9 @@ pub const MAX_HEADS_NAMED: u64 = 16;
 pub(crate) struct Finality {
     /// The height up to which each feed's line is final.
     heights: BTreeMap<FeedId, u64>,
-    /// The named heads of feeds without forks, so that one more head costs no reading.
-    line_cache: BTreeMap<FeedId, CachedLine>,
+    /// The named heads of feeds without a fork or an end, so that one more head costs no reading. All of
+    /// them are on this node's line.
+    line_cache: BTreeMap<FeedId, NamedHeads>,
     /// Records that members have named before they arrived here.
     awaited: BTreeMap<FeedId, BTreeSet<u64>>,
     /// Whether a feed became final further up since erasures were last checked.
@@ -57,7 +57,7 @@ fn final_height_of(charters: &Charters, branches: &FeedBranches) -> u64 {
 }
 
 /// The heads of a feed that groups other than its issuer's have named.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct NamedHeads {
     /// The highest record on this node's line that each group has named.
     pub line: NamedHeights,
@@ -106,7 +106,7 @@ fn read_named_heads(
         };
         let seen = SeenRow::decode(seen)?;
         let counted = seen.heads.iter().filter(|mark| {
-            forks.is_seen_counted(charters, seen_source(member, mark), mark.source_sequence)
+            forks.is_seen_counted(charters, mark.source_feed(member), mark.source_sequence)
         });
         for mark in counted {
             let Some(id) = RecordId::from_slice(&mark.id) else {
@@ -125,24 +125,6 @@ fn read_named_heads(
     Ok(named)
 }
 
-/// The feed in which a member named a head.
-fn seen_source(member: MemberId, mark: &SeenMark) -> FeedId {
-    FeedId {
-        member,
-        number: FeedNumber(mark.source),
-    }
-}
-
-impl Finality {
-    fn set_awaited(&mut self, feed: FeedId, records: BTreeSet<u64>) {
-        if records.is_empty() {
-            self.awaited.remove(&feed);
-        } else {
-            self.awaited.insert(feed, records);
-        }
-    }
-}
-
 impl Forks {
     /// Computes up to where every feed is final.
     pub(super) fn read_finality(
@@ -154,7 +136,9 @@ impl Forks {
         self.finality.height_rose = true;
         for (feed, head) in heads.all() {
             let named = read_named_heads(ledger, charters, self, *feed)?;
-            self.finality.set_awaited(*feed, named.after(head.sequence));
+            self.finality
+                .awaited
+                .insert(*feed, named.after(head.sequence));
             let branches = FeedBranches::of(ledger, &self.links, *feed, named)?;
             self.finality
                 .heights
@@ -197,7 +181,7 @@ impl Forks {
         let mut awaited = named.after(head);
         let last = charters.feed(feed).and_then(|feed| feed.last);
         awaited.extend(last.map(|last| last.sequence).filter(|last| *last > head));
-        self.finality.set_awaited(feed, awaited);
+        self.finality.awaited.insert(feed, awaited);
         let branches = FeedBranches::of(draft, &self.links, feed, named)?;
         let height = final_height_of(charters, &branches);
         if self.finality.heights.insert(feed, height).unwrap_or(0) < height {
@@ -242,10 +226,9 @@ impl Forks {
         let end = last_counted(charters, source, self.lowest_fork(source));
         let last = heads.sequence(source);
         for sequence in 1..=last.min(end) {
-            let Some(record) = record_at(&work.draft, source, sequence)? else {
+            let Some(record) = verified_at(&work.draft, source, sequence)? else {
                 break;
             };
-            let record = record.verified()?;
             let rules = charters.rules_at(record.header().time);
             for (_, _, decoded) in record.statements(rules) {
                 let Ok(Statement::Seen(seen)) = decoded else {
@@ -310,7 +293,9 @@ impl Forks {
                 && old.sequence <= head.sequence
                 && (all_on_line || {
                     let id = RecordId::from_slice(&old.id);
-                    let id = id.ok_or_else(|| corrupt("a record id of the wrong length"))?;
+                    let id = id.ok_or_else(|| {
+                        LedgerError::corrupt(Column::Seen, "a record id of the wrong length")
+                    })?;
                     on_line(&work.draft, head.feed, old.sequence, id)?
                 });
             if !is_superseded && old.number + MAX_HEADS_NAMED > number {
@@ -353,11 +338,4 @@ pub(crate) enum SeenOrder {
     InOrder,
     /// A later one was read before it.
     Late,
-}
-
-fn corrupt(what: &str) -> LedgerError {
-    LedgerError::Corrupt {
-        column: Column::Seen.name(),
-        what: what.to_owned(),
-    }
 }

@@ -54,11 +54,8 @@ impl ForkPoints {
                 continue;
             };
             if count(feed, sequence) {
-                let proof = ForkProof::decode(&ForkRow::decode(&value)?.proof);
-                let proof = proof.map_err(|error| LedgerError::Corrupt {
-                    column: Column::Forks.name(),
-                    what: error.to_string(),
-                })?;
+                let proof = ForkProof::decode(&ForkRow::decode(&value)?.proof)
+                    .map_err(|error| LedgerError::corrupt(Column::Forks, error))?;
                 all.entry(feed)
                     .or_default()
                     .note_proof(sequence, ForkPoint::proven_by(&proof));

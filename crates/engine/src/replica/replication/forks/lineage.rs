@@ -4,7 +4,7 @@ use interlock_record::{FeedHead, FeedId, RecordId, leaf_hash};
 
 use crate::ledger::rows::{BranchRow, IndexRow, LogRow};
 use crate::ledger::{Column, Ledger, LedgerError, branch_key, index_key, number_key, row};
-use crate::replica::step::heads::{on_line, record_at};
+use crate::replica::step::heads::{on_line, record_at, verified_at};
 
 /// Reads a record of any branch.
 pub(crate) fn branch_record(
@@ -126,15 +126,13 @@ pub(crate) fn head_at(
         let Some(index) = row::<IndexRow>(ledger, &index_key(feed, at))? else {
             break;
         };
-        let id = RecordId::from_slice(&index.id).ok_or_else(|| LedgerError::Corrupt {
-            column: Column::Index.name(),
-            what: "a record id of the wrong length".to_owned(),
+        let id = RecordId::from_slice(&index.id).ok_or_else(|| {
+            LedgerError::corrupt(Column::Index, "a record id of the wrong length")
         })?;
         head.tree.append(leaf_hash(id.as_bytes()));
         head.id = Some(id);
     }
-    if let Some(row) = record_at(ledger, feed, sequence)? {
-        let record = row.verified()?;
+    if let Some(record) = verified_at(ledger, feed, sequence)? {
         head.sequence = sequence;
         head.time = Some(record.header().time);
         head.charter_version = record.header().charter_version;

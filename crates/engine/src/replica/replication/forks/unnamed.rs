@@ -6,7 +6,7 @@ use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::SeenRow;
 use crate::ledger::{Ledger, LedgerError, row, seen_key};
-use crate::replica::step::heads::{Heads, record_at};
+use crate::replica::step::heads::{Heads, verified_at};
 
 /// A feed with more unnamed records is named without reading them, which is harmless.
 const MAX_RECORDS_READ: u64 = 8;
@@ -30,10 +30,9 @@ pub(crate) fn unnamed_feeds(
             .unwrap_or(0);
 
         for sequence in named.saturating_add(1)..=head.sequence {
-            let Some(record) = record_at(ledger, *feed, sequence)? else {
+            let Some(record) = verified_at(ledger, *feed, sequence)? else {
                 break;
             };
-            let record = record.verified()?;
             let time = record.header().time;
 
             // Records with nothing but `Seen` statements are not named, or naming would never end.

@@ -130,8 +130,10 @@ impl Gossip {
 
     /// The single records to pull from peers for these searches.
     pub(super) fn records_to_compare(&self, now: Time) -> Vec<(MemberId, FeedId, u64)> {
-        let ready = |peer: &MemberId| self.peers.get(peer).is_some_and(|peer| peer.is_ready(now));
-        let open = self.divergences.iter().filter(|((_, peer), _)| ready(peer));
+        let open = self
+            .divergences
+            .iter()
+            .filter(|((_, peer), _)| self.can_pull(*peer, now));
         open.filter_map(|((feed, peer), divergence)| Some((*peer, *feed, divergence.next()?)))
             .collect()
     }

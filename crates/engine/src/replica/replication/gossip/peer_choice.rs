@@ -84,26 +84,18 @@ impl Gossip {
         if asked_at <= now && now < asked_at.plus(EXCHANGE_CHARTERS_EVERY) {
             return None;
         }
-        let next = self.next_after(last, |peer| peer.dialled && peer.heard == 0);
+        // In turn: the one after the last, or else the first.
+        let mut silent = self
+            .peers
+            .iter()
+            .filter(|(_, peer)| peer.dialled && peer.heard == 0)
+            .map(|(member, _)| *member);
+        let next = silent
+            .clone()
+            .find(|member| Some(*member) > last)
+            .or_else(|| silent.next());
         self.charters_exchanged = Some((now, next.or(last)));
         next.and_then(|member| Some((member, self.peers[&member].charters?)))
-    }
-
-    /// The first peer after `last` of which `is_wanted` holds; after the last peer comes the first.
-    fn next_after(
-        &self,
-        last: Option<MemberId>,
-        is_wanted: impl Fn(&Peer) -> bool,
-    ) -> Option<MemberId> {
-        let wanted = self.peers.iter().filter(|(_, peer)| is_wanted(peer));
-        let mut members = wanted.map(|(member, _)| *member);
-        let first = members.next()?;
-        let is_after = |member: &MemberId| last.is_none_or(|last| *member > last);
-        Some(if is_after(&first) {
-            first
-        } else {
-            members.find(is_after).unwrap_or(first)
-        })
     }
 
     /// Chooses the peer to pull a feed's next records from: the issuer if it has them, else any

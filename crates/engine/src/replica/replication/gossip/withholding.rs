@@ -305,11 +305,11 @@ impl Gossip {
         if view.lag_since.is_some_and(passed) && !rises {
             view.signs.push(WithholdingSign::StaleFrontier);
         }
-        let head_history = &self.head_history;
+
         if view
             .hidden
             .iter()
-            .any(|feed| passed(head_history.held_since(*feed, 0).max(connected)))
+            .any(|feed| passed(self.head_history.held_since(*feed, 0).max(connected)))
             && !rises
         {
             view.signs.push(WithholdingSign::HiddenFeed);

@@ -109,7 +109,7 @@ pub(crate) struct StepTime {
 
 impl ClockCheck {
     pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
-        let counters = row::<CountersRow>(ledger, MetaKey::Counters.bytes())?.unwrap_or_default();
+        let counters = CountersRow::read(ledger)?;
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
         let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
         let last = last
@@ -151,10 +151,6 @@ impl ClockCheck {
         self.elapsed = Some(elapsed);
     }
 
-    pub(crate) const fn status(&self) -> ClockStatus {
-        self.status
-    }
-
     /// The comparison with a peer that counts.
     pub(crate) fn sample(&self, peer: MemberId) -> Option<ClockSample> {
         self.peers.get(&peer)?.best(self.clock?)
@@ -174,7 +170,7 @@ impl ClockCheck {
 
     /// Why not to sign because of the clock, if so.
     pub(crate) fn not_signing(&self) -> Option<ClockProblem> {
-        let ClockStatus { state, .. } = self.status;
+        let state = self.status.state;
         let others_may_speak = state == ClockState::Uncertain
             && self.other_groups >= MIN_GROUPS_AGAINST
             && self

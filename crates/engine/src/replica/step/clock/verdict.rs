@@ -98,13 +98,8 @@ pub struct ClockEvidence {
 
 impl ClockEvidence {
     /// How many other groups must say that the clock is wrong.
-    pub(crate) const fn needed(other_groups: usize) -> usize {
-        let most = other_groups / 2 + 1;
-        if most < MIN_GROUPS_AGAINST {
-            MIN_GROUPS_AGAINST
-        } else {
-            most
-        }
+    pub(crate) fn needed(other_groups: usize) -> usize {
+        MIN_GROUPS_AGAINST.max(other_groups / 2 + 1)
     }
 
     /// The verdict.

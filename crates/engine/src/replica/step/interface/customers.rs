@@ -95,8 +95,10 @@ impl CustomerRow {
             if settings.is_placeholder(known.all.iter().copied()) {
                 continue;
             }
-            let epochs = self.identifiers.get(index).map(|it| it.epochs.clone());
-            let epochs = epochs.unwrap_or_else(|| vec![self.epoch]);
+            let epochs = self
+                .identifiers
+                .get(index)
+                .map_or_else(|| vec![self.epoch], |it| it.epochs.clone());
             identifiers.push(CustomerIdentifier {
                 id_type: known.id_type,
                 tags: epochs.into_iter().zip(known.all).collect(),

@@ -8,6 +8,7 @@ use interlock_rules::charter::SignedCharter;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 use interlock_types::drafts::DraftOffer;
 
+use crate::ledger::rows::{CheckRow, CopyChanges, DisputeRow, MovedActivity, RefusedReports};
 use crate::local::{Actor, AuditDetail};
 use crate::mailbox::DraftAction;
 use crate::replica::step::clock::ClockSample;
@@ -91,11 +92,11 @@ pub enum Input {
     /// The platform looked somebody up for whom a measure waits, and who is not in the queue.
     LookedUp(SubjectTag),
     /// Application checks that this member has answered.
-    Checks(Vec<crate::ledger::rows::CheckRow>),
+    Checks(Vec<CheckRow>),
     /// Applications and loans that no longer exist, each with the time up to which its checks are removed.
     ForgetChecks(Vec<(SubjectTag, StatementId, Time)>),
     /// Loan reports were refused, by the engine or before they reached it.
-    RefusedReports(crate::ledger::rows::RefusedReports),
+    RefusedReports(RefusedReports),
     /// Proofs of equivocation have arrived, verified.
     Forks {
         /// The peer that sent them.
@@ -159,13 +160,13 @@ pub enum Input {
     /// The counter has the items of the outbox up to this number.
     SentToCounter(u64),
     /// Queues applications and loans in this member's feeds for the counter.
-    MoveActivity(Vec<crate::ledger::rows::MovedActivity>),
+    MoveActivity(Vec<MovedActivity>),
     /// No more of them are to be moved.
     ActivityMoved,
     /// Changes the copies of this member's entries at the counter.
-    CounterCopies(crate::ledger::rows::CopyChanges),
+    CounterCopies(CopyChanges),
     /// The open disputes of this member's entries at the counter.
-    CounterDisputes(Vec<crate::ledger::rows::DisputeRow>),
+    CounterDisputes(Vec<DisputeRow>),
     /// An operator acknowledges that the ledger has lost commits, for this reason.
     AcknowledgeLoss(String),
     /// An operator confirms that the clock is right after a jump. Includes a tick.

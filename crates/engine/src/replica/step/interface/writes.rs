@@ -43,14 +43,12 @@ pub struct WriteRequest {
 impl WriteRequest {
     /// A write to commit unconditionally.
     pub const fn new(write: Write, author: Actor) -> Self {
-        let oversight = Oversight::None;
-        let mode = WriteMode::Commit;
         Self {
             write,
             author,
-            oversight,
+            oversight: Oversight::None,
             key: None,
-            mode,
+            mode: WriteMode::Commit,
             limit: None,
             counting: EffectCountMode::Partial,
             encode_warnings: |_, _| Vec::new(),

@@ -26,11 +26,10 @@ impl JournalRow {
     /// A batch that has only this entry so far.
     pub(super) fn into_batch(self) -> Self {
         const USUAL_BYTES: usize = 4_096;
-        let recorded_at = self.recorded_at;
         let batch = Vec::with_capacity(USUAL_BYTES);
         let mut batch = Self {
             kind: BATCH,
-            recorded_at,
+            recorded_at: self.recorded_at,
             batch,
             ..Self::default()
         };
@@ -53,11 +52,7 @@ impl JournalRow {
         let mut rest = self.batch.as_slice();
         let entries = (self.first(last)..=last).map(|number| {
             let entry = Self::decode_length_delimited(&mut rest).map_err(|error| {
-                let what = format!("entry {number}: {error}");
-                LedgerError::Corrupt {
-                    column: Column::Journal.name(),
-                    what,
-                }
+                LedgerError::corrupt(Column::Journal, format!("entry {number}: {error}"))
             })?;
             Ok((number, entry))
         });

@@ -259,28 +259,29 @@ impl JournalEvent {
 
     /// A stable name of what happened.
     pub fn name(&self) -> String {
-        match self {
-            Self::Statement { kind, .. } => name_of_accepted(kind),
-            Self::Inert { .. } => "STATEMENT_INERT".to_owned(),
-            Self::Announced(_) => "DECISION_ANNOUNCED".to_owned(),
-            Self::Effective(_) => "DECISION_EFFECTIVE".to_owned(),
-            Self::Revised { .. } => "DECISION_REVISED".to_owned(),
-            Self::Tripped { .. } => "BREAKER_TRIPPED".to_owned(),
-            Self::Equivocation { .. } => "EQUIVOCATION".to_owned(),
-            Self::Void { from: 0, .. } => "FEED_COUNTS_AGAIN".to_owned(),
-            Self::Void { .. } => "FEED_VOID".to_owned(),
-            Self::BranchTaken { .. } => "BRANCH_TAKEN".to_owned(),
-            Self::CharterChanged { .. } => "CHARTER_CHANGED".to_owned(),
-            Self::CharterForked { .. } => "CHARTER_FORKED".to_owned(),
-            Self::Erased { .. } => "STATEMENT_ERASED".to_owned(),
-            Self::Local(event) => event.name().to_owned(),
-            Self::SigningForced { .. } => "SIGNING_FORCED".to_owned(),
-            Self::CommitsLost { .. } => "COMMITS_LOST".to_owned(),
-            Self::LossAcknowledged { .. } => "LOSS_ACKNOWLEDGED".to_owned(),
-            Self::BackupMade { .. } => "BACKUP_MADE".to_owned(),
-            Self::Restored { .. } => "RESTORED".to_owned(),
-            Self::Late { .. } => "RECORD_LATE".to_owned(),
-            Self::LateBurst { .. } => "LATE_BURST".to_owned(),
-        }
+        let name = match self {
+            Self::Statement { kind, .. } => return name_of_accepted(kind),
+            Self::Inert { .. } => "STATEMENT_INERT",
+            Self::Announced(_) => "DECISION_ANNOUNCED",
+            Self::Effective(_) => "DECISION_EFFECTIVE",
+            Self::Revised { .. } => "DECISION_REVISED",
+            Self::Tripped { .. } => "BREAKER_TRIPPED",
+            Self::Equivocation { .. } => "EQUIVOCATION",
+            Self::Void { from: 0, .. } => "FEED_COUNTS_AGAIN",
+            Self::Void { .. } => "FEED_VOID",
+            Self::BranchTaken { .. } => "BRANCH_TAKEN",
+            Self::CharterChanged { .. } => "CHARTER_CHANGED",
+            Self::CharterForked { .. } => "CHARTER_FORKED",
+            Self::Erased { .. } => "STATEMENT_ERASED",
+            Self::Local(event) => event.name(),
+            Self::SigningForced { .. } => "SIGNING_FORCED",
+            Self::CommitsLost { .. } => "COMMITS_LOST",
+            Self::LossAcknowledged { .. } => "LOSS_ACKNOWLEDGED",
+            Self::BackupMade { .. } => "BACKUP_MADE",
+            Self::Restored { .. } => "RESTORED",
+            Self::Late { .. } => "RECORD_LATE",
+            Self::LateBurst { .. } => "LATE_BURST",
+        };
+        name.to_owned()
     }
 }

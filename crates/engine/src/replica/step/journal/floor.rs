@@ -21,12 +21,10 @@ pub struct JournalFloor {
 /// [`LedgerError`].
 pub fn journal_floor(ledger: &dyn Ledger) -> Result<JournalFloor, LedgerError> {
     let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
-    Ok(
-        floor.map_or_else(JournalFloor::default, |floor| JournalFloor {
-            through: floor.through,
-            complete_after: Time::from_micros(floor.recorded_at),
-        }),
-    )
+    Ok(floor.map_or_default(|floor| JournalFloor {
+        through: floor.through,
+        complete_after: Time::from_micros(floor.recorded_at),
+    }))
 }
 
 impl JournaledStateRow {

@@ -197,71 +197,75 @@ impl LocalEvent {
         }
     }
 
-    pub(crate) fn fill(&self, row: &mut JournalRow) {
-        let number = |measure: &Measure| u32::from(measure.number());
-        match self {
+    pub(crate) fn to_row(&self) -> JournalRow {
+        let about = |kind, subject: SubjectTag| JournalRow {
+            kind,
+            subject: subject.0.to_vec(),
+            ..JournalRow::default()
+        };
+        let change = |kind, subject, to: Measure, at: Time| JournalRow {
+            to: to.number().into(),
+            at: at.micros(),
+            ..about(kind, subject)
+        };
+        let dispute =
+            |kind, subject, issuer: MemberId, reason: Reason, flag: Option<StatementId>| {
+                JournalRow {
+                    member: issuer.to_string(),
+                    reason: reason.number().into(),
+                    statement: flag.map_or_default(|id| id.0.to_vec()),
+                    ..about(kind, subject)
+                }
+            };
+
+        match *self {
             Self::Applied {
                 subject,
                 from,
                 to,
                 at,
                 because,
-            } => {
-                row.kind = APPLIED;
-                row.subject = subject.0.to_vec();
-                row.from = number(from);
-                row.to = number(to);
-                row.at = at.micros();
-                because.name().clone_into(&mut row.code);
-            }
+            } => JournalRow {
+                from: from.number().into(),
+                code: because.name().to_owned(),
+                ..change(APPLIED, subject, to, at)
+            },
             Self::Simulated {
                 subject,
                 from,
                 to,
                 at,
-            } => {
-                row.kind = SIMULATED;
-                row.subject = subject.0.to_vec();
-                row.from = number(from);
-                row.to = number(to);
-                row.at = at.micros();
-            }
+            } => JournalRow {
+                from: from.number().into(),
+                ..change(SIMULATED, subject, to, at)
+            },
             Self::Acted {
                 act,
                 subject,
                 measure,
                 until,
                 audit,
-            } => {
-                row.kind = ACTED;
-                row.subject = subject.0.to_vec();
-                row.to = number(measure);
-                row.until = until.map(Time::micros);
-                row.sequence = *audit;
-                (*act).clone_into(&mut row.code);
-            }
+            } => JournalRow {
+                to: measure.number().into(),
+                until: until.map(Time::micros),
+                sequence: audit,
+                code: act.to_owned(),
+                ..about(ACTED, subject)
+            },
             Self::Expired {
                 kind,
                 subject,
                 measure,
                 at,
-            } => {
-                row.kind = EXPIRED;
-                row.subject = subject.0.to_vec();
-                row.to = number(measure);
-                row.at = at.micros();
-                kind.name().clone_into(&mut row.code);
-            }
+            } => JournalRow {
+                code: kind.name().to_owned(),
+                ..change(EXPIRED, subject, measure, at)
+            },
             Self::Proposed {
                 subject,
                 measure,
                 at,
-            } => {
-                row.kind = PROPOSED;
-                row.subject = subject.0.to_vec();
-                row.to = number(measure);
-                row.at = at.micros();
-            }
+            } => change(PROPOSED, subject, measure, at),
             Self::DisputeOpened {
                 subject,
                 issuer,
@@ -269,15 +273,11 @@ impl LocalEvent {
                 flag,
                 at,
                 deadline,
-            } => {
-                row.kind = DISPUTE_OPENED;
-                row.subject = subject.0.to_vec();
-                row.member = issuer.to_string();
-                row.reason = u32::from(reason.number());
-                row.statement = flag.map_or_default(|id| id.0.to_vec());
-                row.at = at.micros();
-                row.until = Some(deadline.micros());
-            }
+            } => JournalRow {
+                at: at.micros(),
+                until: Some(deadline.micros()),
+                ..dispute(DISPUTE_OPENED, subject, issuer, reason, flag)
+            },
             Self::DisputeClosed {
                 subject,
                 issuer,
@@ -285,60 +285,44 @@ impl LocalEvent {
                 flag,
                 at,
                 end,
-            } => {
-                row.kind = DISPUTE_CLOSED;
-                row.subject = subject.0.to_vec();
-                row.member = issuer.to_string();
-                row.reason = u32::from(reason.number());
-                row.statement = flag.map_or_default(|id| id.0.to_vec());
-                row.at = at.micros();
-                end.name().clone_into(&mut row.code);
-            }
-            Self::SimulatedFlag { id, subject } => {
-                row.kind = SIMULATED_FLAG;
-                row.subject = subject.0.to_vec();
-                row.statement = id.0.to_vec();
-            }
+            } => JournalRow {
+                at: at.micros(),
+                code: end.name().to_owned(),
+                ..dispute(DISPUTE_CLOSED, subject, issuer, reason, flag)
+            },
+            Self::SimulatedFlag { id, subject } => JournalRow {
+                statement: id.0.to_vec(),
+                ..about(SIMULATED_FLAG, subject)
+            },
             Self::Customer {
                 subject,
-                reference,
+                ref reference,
                 measure,
                 is_added,
                 at,
-            } => {
-                row.kind = CUSTOMER;
-                row.subject = subject.0.to_vec();
-                row.to = number(measure);
-                row.at = at.micros();
-                row.own = *is_added;
-                row.code.clone_from(reference);
-            }
+            } => JournalRow {
+                own: is_added,
+                code: reference.clone(),
+                ..change(CUSTOMER, subject, measure, at)
+            },
             Self::CustomerApplied {
                 subject,
-                reference,
+                ref reference,
                 from,
                 to,
                 at,
-            } => {
-                row.kind = CUSTOMER;
-                row.subject = subject.0.to_vec();
-                row.from = number(from);
-                row.to = number(to);
-                row.at = at.micros();
-                row.own = true;
-                row.reason = MEASURE_CHANGED;
-                row.code.clone_from(reference);
-            }
+            } => JournalRow {
+                from: from.number().into(),
+                own: true,
+                reason: MEASURE_CHANGED,
+                code: reference.clone(),
+                ..change(CUSTOMER, subject, to, at)
+            },
             Self::Braked {
                 subject,
                 measure,
                 at,
-            } => {
-                row.kind = BRAKED;
-                row.subject = subject.0.to_vec();
-                row.to = number(measure);
-                row.at = at.micros();
-            }
+            } => change(BRAKED, subject, measure, at),
         }
     }
 

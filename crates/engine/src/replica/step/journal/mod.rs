@@ -182,10 +182,7 @@ impl StatementReader<'_> {
         last: u64,
         row: &JournalRow,
     ) -> Result<JournalEntry, LedgerError> {
-        let corrupt = || LedgerError::Corrupt {
-            column: Column::Journal.name(),
-            what: format!("entry {number}"),
-        };
+        let corrupt = || LedgerError::corrupt(Column::Journal, format!("entry {number}"));
 
         let index = u64::from(row.index) + number - row.first(last);
         let index = u32::try_from(index).map_err(|_| corrupt())?;
@@ -222,15 +219,13 @@ impl StatementReader<'_> {
         };
 
         let recorded_at = Time::from_micros(row.recorded_at).ok_or_else(corrupt)?;
-        let simulated = row.simulated;
-        let wrongful = Vec::new();
         Ok(JournalEntry {
             number,
             recorded_at,
             event,
-            simulated,
+            simulated: row.simulated,
             ended: None,
-            wrongful,
+            wrongful: Vec::new(),
         })
     }
 

@@ -180,10 +180,6 @@ impl RetentionCheck<'_> {
             .any(|(id, after)| before[id] != *after && !after.standing.has_ended()))
     }
 
-    fn setting(&self) -> EvaluationContext<'_> {
-        EvaluationContext::consortium(self.charters)
-    }
-
     /// When a flag ends, unless it had ended by the cutoff.
     fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerError> {
         let known = subject_evidence(self.ledger, self.charters, subject)?;
@@ -191,7 +187,7 @@ impl RetentionCheck<'_> {
             // The flag does not count, and never will again. If it is inert, it cannot be erased.
             return Ok(subject_of(self.ledger, id)?.is_none().then_some(Time::MAX));
         };
-        let setting = self.setting();
+        let setting = EvaluationContext::consortium(self.charters);
         let at = self.cutoffs.ended_by;
         let standing = explain(&setting, &known.evidence, at).flags[index].standing;
         let end = || planned_end(&setting, &known.evidence, index, at).unwrap_or(Time::MAX);

@@ -1,28 +1,13 @@
 //! A cache for feeds without forks, as nearly all are: the next `Seen` statement updates their
 //! finality without reading the earlier ones.
 
-use std::collections::BTreeMap;
-
 use interlock_record::{FeedId, MemberId, SeenHead};
 use interlock_rules::charter::{Charters, Status};
-use interlock_rules::finality::NamedHeights;
 
 use crate::replica::replication::forks::Forks;
 use crate::replica::replication::forks::finality::NamedHeads;
 
-/// The heads that other groups have named of a feed without a fork or an end. All of them are on
-/// this node's line.
-#[derive(Debug)]
-pub(super) struct CachedLine {
-    /// The highest record that each group has named.
-    heights: NamedHeights,
-    /// The highest record that each member has named.
-    members: BTreeMap<MemberId, u64>,
-    /// How many groups must name a head to make it final.
-    needed: usize,
-}
-
-impl CachedLine {
+impl NamedHeads {
     /// Adds a named head on the line; returns whether it could. If a member names a lower head than
     /// before, its earlier one may no longer count, and all must be read again.
     fn add_head(&mut self, member: MemberId, group: &str, sequence: u64) -> bool {
@@ -31,7 +16,7 @@ impl CachedLine {
             return false;
         }
         *last = sequence;
-        self.heights.name(group, sequence);
+        self.line.name(group, sequence);
         true
     }
 }
@@ -57,7 +42,7 @@ impl Forks {
         by: MemberId,
     ) -> bool {
         let newest = charters.newest();
-        let Some(line) = self.finality.line_cache.get_mut(&head.feed) else {
+        let Some(named) = self.finality.line_cache.get_mut(&head.feed) else {
             return false;
         };
         let witness = newest
@@ -69,10 +54,10 @@ impl Forks {
             // This member's `Seen` statements do not count for this feed.
             return true;
         };
-        if !line.add_head(by, &witness.group, head.sequence) {
+        if !named.add_head(by, &witness.group, head.sequence) {
             return false;
         }
-        let height = line.heights.final_height(line.needed);
+        let height = named.line.final_height(named.needed);
         if self.finality.heights.insert(head.feed, height).unwrap_or(0) < height {
             self.finality.height_rose = true;
         }
@@ -87,17 +72,6 @@ impl Forks {
             self.finality.line_cache.remove(&feed);
             return;
         }
-        let NamedHeads {
-            line,
-            members,
-            needed,
-            ..
-        } = named;
-        let line = CachedLine {
-            heights: line.clone(),
-            members: members.clone(),
-            needed: *needed,
-        };
-        self.finality.line_cache.insert(feed, line);
+        self.finality.line_cache.insert(feed, named.clone());
     }
 }

@@ -8,9 +8,9 @@ use interlock_types::claims::{MissingHead, SignedHead};
 use crate::ledger::LedgerError;
 use crate::ledger::rows::{JournalRow, WrongfulRow, measure};
 use crate::replica::step::interface::{EndCause, Ending, WrongfulMeasure};
-use crate::replica::step::journal::contains_subject;
 use crate::replica::step::journal::event::{DecidedMeasure, JournalEntry, JournalEvent};
 use crate::replica::step::journal::local_event::{self, LocalEvent};
+use crate::replica::step::journal::{LogPlace, contains_subject};
 
 /// The kinds of statements that are journaled, by their number in the journal.
 pub(super) const STATEMENT_KINDS: [&str; 10] = [
@@ -47,161 +47,143 @@ pub(crate) fn kind_of(name: &str) -> Option<&'static str> {
 impl JournalEvent {
     /// The event's row.
     pub(crate) fn to_row(&self, recorded_at: Time) -> JournalRow {
-        let mut row = JournalRow {
-            recorded_at: recorded_at.micros(),
+        let plain = |kind| JournalRow {
+            kind,
             ..JournalRow::default()
         };
-        let place = |row: &mut JournalRow, feed: FeedId, sequence| {
-            row.member = feed.member.to_string();
-            row.feed = feed.number.0;
-            row.sequence = sequence;
+        let in_feed = |kind, feed: &FeedId, sequence: &u64| JournalRow {
+            member: feed.member.to_string(),
+            feed: feed.number.0,
+            sequence: *sequence,
+            ..plain(kind)
+        };
+        let in_log = |kind, code: &str, place: &LogPlace| JournalRow {
+            code: code.to_owned(),
+            arrivals: place.arrival,
+            index: place.index,
+            count: 1,
+            ..plain(kind)
         };
 
-        match self {
+        let mut row = match self {
             Self::Statement {
                 kind,
                 subject,
                 place,
                 ..
-            } => {
-                row.kind = STATEMENT;
-                (*kind).clone_into(&mut row.code);
+            } => JournalRow {
                 // Kinds that contain their subject are read from the log.
-                if let Some(tag) = subject
-                    && !contains_subject(kind)
-                {
-                    row.subject = tag.0.to_vec();
-                }
-                row.arrivals = place.arrival;
-                row.index = place.index;
-                row.count = 1;
-            }
-            Self::Inert { code, place, .. } => {
-                row.kind = INERT;
-                row.code.clone_from(code);
-                row.arrivals = place.arrival;
-                row.index = place.index;
-                row.count = 1;
-            }
-            Self::Announced(decided) => decided.fill(&mut row, ANNOUNCED),
-            Self::Effective(decided) => decided.fill(&mut row, EFFECTIVE),
-            Self::Revised { decided, corrects } => {
-                decided.fill(&mut row, REVISED);
-                row.corrects = *corrects;
-            }
-            Self::Tripped { feed, sequence } => {
-                row.kind = TRIPPED;
-                place(&mut row, *feed, *sequence);
-            }
-            Self::Equivocation { feed, sequence } => {
-                row.kind = EQUIVOCATION;
-                place(&mut row, *feed, *sequence);
-            }
-            Self::Void { feed, from } => {
-                row.kind = VOID;
-                place(&mut row, *feed, *from);
-            }
-            Self::BranchTaken { feed, sequence } => {
-                row.kind = BRANCH_TAKEN;
-                place(&mut row, *feed, *sequence);
-            }
-            Self::CharterChanged { version, id, from } => {
-                row.kind = CHARTER_CHANGED;
-                row.to = *version;
-                row.from = *from;
-                row.because = vec![id.0.to_vec()];
-            }
-            Self::CharterForked { version, ids } => {
-                row.kind = CHARTER_FORKED;
-                row.to = *version;
-                row.because = ids.iter().map(|id| id.0.to_vec()).collect();
-            }
-            Self::Erased { id, feed, sequence } => {
-                row.kind = ERASED;
-                row.statement = id.0.to_vec();
-                place(&mut row, *feed, *sequence);
-            }
-            Self::Local(event) => event.fill(&mut row),
+                subject: match subject {
+                    Some(tag) if !contains_subject(kind) => tag.0.to_vec(),
+                    _ => Vec::new(),
+                },
+                ..in_log(STATEMENT, kind, place)
+            },
+            Self::Inert { code, place, .. } => in_log(INERT, code, place),
+            Self::Announced(decided) => decided.to_row(ANNOUNCED),
+            Self::Effective(decided) => decided.to_row(EFFECTIVE),
+            Self::Revised { decided, corrects } => JournalRow {
+                corrects: *corrects,
+                ..decided.to_row(REVISED)
+            },
+            Self::Tripped { feed, sequence } => in_feed(TRIPPED, feed, sequence),
+            Self::Equivocation { feed, sequence } => in_feed(EQUIVOCATION, feed, sequence),
+            Self::Void { feed, from } => in_feed(VOID, feed, from),
+            Self::BranchTaken { feed, sequence } => in_feed(BRANCH_TAKEN, feed, sequence),
+            Self::CharterChanged { version, id, from } => JournalRow {
+                to: *version,
+                from: *from,
+                because: vec![id.0.to_vec()],
+                ..plain(CHARTER_CHANGED)
+            },
+            Self::CharterForked { version, ids } => JournalRow {
+                to: *version,
+                because: ids.iter().map(|id| id.0.to_vec()).collect(),
+                ..plain(CHARTER_FORKED)
+            },
+            Self::Erased { id, feed, sequence } => JournalRow {
+                statement: id.0.to_vec(),
+                ..in_feed(ERASED, feed, sequence)
+            },
+            Self::Local(event) => event.to_row(),
             Self::SigningForced { reason, given_up } => {
-                row.kind = SIGNING_FORCED;
+                let mut row = plain(SIGNING_FORCED);
                 row.code.clone_from(reason);
-                if let Some(MissingHead {
-                    head,
-                    shown_by,
-                    ledger_ends,
-                }) = given_up
-                {
-                    row.because = vec![head.id.0.to_vec()];
-                    row.sequence = head.sequence;
-                    row.count = *ledger_ends;
-                    row.member = shown_by.map_or_default(|member| member.to_string());
+                if let Some(missing) = given_up {
+                    row.because = vec![missing.head.id.0.to_vec()];
+                    row.sequence = missing.head.sequence;
+                    row.count = missing.ledger_ends;
+                    row.member = missing.shown_by.map_or_default(|member| member.to_string());
                 }
+                row
             }
-            Self::BackupMade { backup, records } => {
-                row.kind = BACKUP_MADE;
-                row.backup = backup.0.to_vec();
-                row.count = *records;
-            }
+            Self::BackupMade { backup, records } => JournalRow {
+                backup: backup.0.to_vec(),
+                count: *records,
+                ..plain(BACKUP_MADE)
+            },
             Self::Restored {
                 backup,
                 made_at,
                 erased,
-            } => {
-                row.kind = RESTORED;
-                row.backup = backup.0.to_vec();
-                row.at = made_at.micros();
-                row.count = *erased;
-            }
+            } => JournalRow {
+                backup: backup.0.to_vec(),
+                at: made_at.micros(),
+                count: *erased,
+                ..plain(RESTORED)
+            },
             Self::CommitsLost {
                 entries,
                 records,
                 since,
                 committed_at,
-            } => {
-                row.kind = COMMITS_LOST;
-                row.count = *entries;
-                row.arrivals = *records;
-                row.at = since.map_or(0, Time::micros);
-                row.until = committed_at.map(Time::micros);
-            }
-            Self::LossAcknowledged { reason } => {
-                row.kind = LOSS_ACKNOWLEDGED;
-                row.code.clone_from(reason);
-            }
+            } => JournalRow {
+                count: *entries,
+                arrivals: *records,
+                at: since.map_or(0, Time::micros),
+                until: committed_at.map(Time::micros),
+                ..plain(COMMITS_LOST)
+            },
+            Self::LossAcknowledged { reason } => JournalRow {
+                code: reason.clone(),
+                ..plain(LOSS_ACKNOWLEDGED)
+            },
             Self::Late {
                 feed,
                 sequence,
                 time,
-            } => {
-                row.kind = LATE;
-                row.at = time.micros();
-                place(&mut row, *feed, *sequence);
-            }
+            } => JournalRow {
+                at: time.micros(),
+                ..in_feed(LATE, feed, sequence)
+            },
             Self::LateBurst {
                 feed,
                 sequence,
                 flags,
-            } => {
-                row.kind = LATE_BURST;
-                row.flags = *flags;
-                place(&mut row, *feed, *sequence);
-            }
-        }
+            } => JournalRow {
+                flags: *flags,
+                ..in_feed(LATE_BURST, feed, sequence)
+            },
+        };
+        row.recorded_at = recorded_at.micros();
         row
     }
 }
 
 impl DecidedMeasure {
-    fn fill(&self, row: &mut JournalRow, kind: u32) {
-        row.kind = kind;
-        row.subject = self.subject.0.to_vec();
-        row.own = self.own;
-        row.from = u32::from(self.from.number());
-        row.to = u32::from(self.to.number());
-        row.at = self.at.micros();
-        row.because = self.because.iter().map(|id| id.0.to_vec()).collect();
-        row.frontier = self.frontier.0.to_vec();
-        row.arrivals = self.arrivals;
+    fn to_row(&self, kind: u32) -> JournalRow {
+        JournalRow {
+            kind,
+            subject: self.subject.0.to_vec(),
+            own: self.own,
+            from: self.from.number().into(),
+            to: self.to.number().into(),
+            at: self.at.micros(),
+            because: self.because.iter().map(|id| id.0.to_vec()).collect(),
+            frontier: self.frontier.0.to_vec(),
+            arrivals: self.arrivals,
+            ..JournalRow::default()
+        }
     }
 
     fn of(row: &JournalRow) -> Option<Self> {
@@ -278,9 +260,8 @@ impl JournalEntry {
                     wrongful,
                 })
             })
-            .ok_or_else(|| LedgerError::Corrupt {
-                column: crate::ledger::Column::Journal.name(),
-                what: format!("entry {number}"),
+            .ok_or_else(|| {
+                LedgerError::corrupt(crate::ledger::Column::Journal, format!("entry {number}"))
             })
     }
 }

@@ -8,16 +8,15 @@
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use chacha20poly1305::{ChaCha20Poly1305, KeyInit as _};
 use interlock_files::SecretAccess;
 use interlock_record::StatementId;
-use rocksdb::{
-    ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, Options, WriteBatch, WriteOptions,
-};
+use rocksdb::{ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, Options, WriteBatch};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::files::{Damage, find_damage};
 use crate::purge::{Cancellation, Family, Prefixes, Purged, purge};
-use crate::{StoreError, database_options, private};
+use crate::{StoreError, database_options, private, write_synced};
 
 /// The length of a content key.
 pub(crate) const KEY_BYTES: usize = 32;
@@ -81,17 +80,14 @@ impl ContentKeys {
         if let Some(Damage { file, cause, .. }) = find_damage(path)? {
             return Err(StoreError::DamagedContentKeys { file, cause });
         }
-        let db = DB::open_cf_descriptors(&database_options(), path, [family()]);
-        let db = db.map_err(|source| failed(path, source))?;
+        let db = DB::open_cf_descriptors(&database_options(), path, [family()])
+            .map_err(StoreError::opening(path))?;
         let mut name = [0; NAME_BYTES];
-        if db
-            .get(NAME)
-            .map_err(|source| failed(path, source))?
-            .is_none()
-        {
+        if db.get(NAME).map_err(StoreError::opening(path))?.is_none() {
             getrandom::fill(&mut name).map_err(no_randomness)?;
-            let value = [&[FORMAT], name.as_slice()].concat();
-            write(&db, |batch| batch.put(NAME, value))?;
+            let mut batch = WriteBatch::default();
+            batch.put(NAME, [&[FORMAT], name.as_slice()].concat());
+            write_synced(&db, batch)?;
         }
         Self::named(db, path)
     }
@@ -102,21 +98,17 @@ impl ContentKeys {
     /// [`StoreError`], also where there are none.
     pub fn open_read_only(path: &Path) -> Result<Self, StoreError> {
         // Otherwise RocksDB would create the directory for its own log.
-        std::fs::metadata(path.join("CURRENT")).map_err(|source| StoreError::List {
-            path: path.to_owned(),
-            source,
-        })?;
+        std::fs::metadata(path.join("CURRENT")).map_err(StoreError::listing(path))?;
         let db = DB::open_cf_descriptors_read_only(&database_options(), path, [family()], false);
-        Self::named(db.map_err(|source| failed(path, source))?, path)
+        Self::named(db.map_err(StoreError::opening(path))?, path)
     }
 
     fn named(db: DB, path: &Path) -> Result<Self, StoreError> {
-        let damaged = |what| StoreError::Damaged {
-            path: path.to_owned(),
-            what,
-        };
-        let value = db.get(NAME).map_err(|source| failed(path, source))?;
-        let value = value.ok_or_else(|| damaged("it holds no content keys"))?;
+        let damaged = |what| StoreError::damaged(path, what);
+        let value = db
+            .get(NAME)
+            .map_err(StoreError::opening(path))?
+            .ok_or_else(|| damaged("it holds no content keys"))?;
         let (format, name) = value
             .split_first()
             .ok_or_else(|| damaged("its name is empty"))?;
@@ -156,9 +148,8 @@ impl ContentKeys {
                 Some(mut value) => {
                     let key = value.as_slice().try_into().map(Zeroizing::new);
                     value.zeroize();
-                    key.map(Found::Key).map_err(|_| StoreError::Damaged {
-                        path: self.db.path().to_owned(),
-                        what: "a content key has the wrong length",
+                    key.map(Found::Key).map_err(|_| {
+                        StoreError::damaged(self.db.path(), "a content key has the wrong length")
                     })
                 }
             })
@@ -187,7 +178,7 @@ impl ContentKeys {
             });
         }
         if !fresh.is_empty() {
-            write_batch(&self.db, fresh)?;
+            write_synced(&self.db, fresh)?;
         }
         Ok(keys)
     }
@@ -208,11 +199,11 @@ impl ContentKeys {
             let found = statements.iter().zip(self.find(statements)?);
             let made = found.filter(|(_, found)| *found != Found::Missing);
             rows.0.extend(made.map(|(id, _)| id.0.to_vec()));
-            write(&self.db, |batch| {
-                for id in statements {
-                    batch.put(id.0, DESTROYED);
-                }
-            })?;
+            let mut batch = WriteBatch::default();
+            for id in statements {
+                batch.put(id.0, DESTROYED);
+            }
+            write_synced(&self.db, batch)?;
         }
         if rows.0.is_empty() {
             Ok(Purged::default())
@@ -233,7 +224,7 @@ impl ContentKeys {
         if batch.is_empty() {
             Ok(())
         } else {
-            write_batch(&self.db, batch)
+            write_synced(&self.db, batch)
         }
     }
 
@@ -271,27 +262,12 @@ fn family() -> ColumnFamilyDescriptor {
     ColumnFamilyDescriptor::new(DEFAULT_COLUMN_FAMILY_NAME, options)
 }
 
-fn failed(path: &Path, source: rocksdb::Error) -> StoreError {
-    StoreError::Open {
-        path: path.to_owned(),
-        source,
-    }
-}
-
 pub(crate) fn no_randomness(error: getrandom::Error) -> StoreError {
     StoreError::NoRandomness(std::io::Error::other(error))
 }
 
-fn write(db: &DB, fill: impl FnOnce(&mut WriteBatch)) -> Result<(), StoreError> {
-    let mut batch = WriteBatch::default();
-    fill(&mut batch);
-    write_batch(db, batch)
-}
-
-fn write_batch(db: &DB, batch: WriteBatch) -> Result<(), StoreError> {
-    let mut options = WriteOptions::default();
-    options.set_sync(true);
-    db.write_opt(batch, &options).map_err(StoreError::Write)
+pub(crate) fn cipher(key: &[u8; KEY_BYTES]) -> ChaCha20Poly1305 {
+    ChaCha20Poly1305::new(key.into())
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Why a store cannot be used, and what to do about it.
 
 use std::io::ErrorKind as IoErrorKind;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use interlock_engine::ledger::LedgerError;
 use interlock_record::ConsortiumId;
@@ -154,13 +154,36 @@ pub enum StoreError {
     PurgeCancelled,
     /// A row cannot be read.
     #[error(transparent)]
-    Unreadable(LedgerError),
+    Unreadable(#[from] LedgerError),
     /// The system has no random bytes to give.
     #[error("cannot get random bytes: {0}")]
     NoRandomness(#[source] std::io::Error),
 }
 
 impl StoreError {
+    /// Makes [`Self::Open`] of an error of the database at `path`.
+    pub(crate) fn opening(path: &Path) -> impl Fn(rocksdb::Error) -> Self + Copy {
+        |source| Self::Open {
+            path: path.to_owned(),
+            source,
+        }
+    }
+
+    /// Makes [`Self::List`] of an error in the directory `path`.
+    pub(crate) fn listing(path: &Path) -> impl Fn(std::io::Error) -> Self + Copy {
+        |source| Self::List {
+            path: path.to_owned(),
+            source,
+        }
+    }
+
+    pub(crate) fn damaged(path: &Path, what: &'static str) -> Self {
+        Self::Damaged {
+            path: path.to_owned(),
+            what,
+        }
+    }
+
     /// Whether the disk was full. The store can be read all the same, and takes writes again some
     /// seconds after there is room.
     pub fn is_disk_full(&self) -> bool {

@@ -67,10 +67,7 @@ pub(crate) fn find_damage(path: &Path) -> Result<Option<Damage>, StoreError> {
             _ => Ok(None),
         }
     };
-    find().map_err(|source: io::Error| StoreError::List {
-        path: path.to_owned(),
-        source,
-    })
+    find().map_err(StoreError::listing(path))
 }
 
 enum Current {
@@ -96,11 +93,7 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
             }
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            let has_tables = names(path)?.iter().any(|name| {
-                Path::new(name)
-                    .extension()
-                    .is_some_and(|extension| extension == TABLE)
-            });
+            let has_tables = names(path)?.iter().any(|name| is_table(name));
             if logs.is_empty() && !has_tables {
                 return Ok(Current::None);
             }
@@ -123,6 +116,12 @@ fn read_current(path: &Path, logs: &BTreeSet<PathBuf>) -> io::Result<Current> {
 pub(crate) fn is_manifest(name: &str) -> bool {
     let number = name.strip_prefix(MANIFEST).unwrap_or_default();
     !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+pub(crate) fn is_table(name: &str) -> bool {
+    Path::new(name)
+        .extension()
+        .is_some_and(|extension| extension == TABLE)
 }
 
 /// The names of all files that have a name in UTF-8: RocksDB's all do.

@@ -111,16 +111,14 @@ impl Store {
         if let Some(damage) = files::find_damage(path)? {
             return Err(damage.into());
         }
-        let failed = |source| StoreError::Open {
-            path: path.to_owned(),
-            source,
-        };
+
         let columns = options::columns(cache_bytes);
         let mut options = manifest::always_rewritten(database_options());
         options.create_missing_column_families(true);
         options.set_max_total_wal_size(MAX_WAL_BYTES);
         options.set_max_file_opening_threads(open_files::opening_threads(path));
-        let db = DB::open_cf_descriptors(&options, path, columns).map_err(failed)?;
+        let db =
+            DB::open_cf_descriptors(&options, path, columns).map_err(StoreError::opening(path))?;
         let (snapshots, brief_snapshots, cancellation, filter, counts) = Default::default();
         let store = Self {
             db: Arc::new(db),
@@ -139,17 +137,11 @@ impl Store {
 
     /// Reads the format and the id, or writes them into a new store.
     fn check_format(&self, path: &Path) -> Result<(), StoreError> {
-        let damaged = |what| StoreError::Damaged {
-            path: path.to_owned(),
-            what,
-        };
+        let damaged = |what| StoreError::damaged(path, what);
         let read = |key: MetaKey| {
             self.db
                 .get_cf(self.handle(Column::Meta), key.bytes())
-                .map_err(|source| StoreError::Open {
-                    path: path.to_owned(),
-                    source,
-                })
+                .map_err(StoreError::opening(path))
         };
         match (read(MetaKey::Format)?, read(MetaKey::StoreId)?) {
             (None, None) => {
@@ -196,10 +188,10 @@ impl Store {
                 found,
                 expected: consortium,
             }),
-            None => Err(StoreError::Damaged {
-                path: self.db.path().to_owned(),
-                what: "the consortium's id has the wrong length",
-            }),
+            None => Err(StoreError::damaged(
+                self.db.path(),
+                "the consortium's id has the wrong length",
+            )),
         }
     }
 
@@ -270,11 +262,7 @@ impl Store {
     }
 
     fn write(&self, batch: WriteBatch) -> Result<(), StoreError> {
-        let mut options = WriteOptions::default();
-        options.set_sync(true);
-        self.db
-            .write_opt(batch, &options)
-            .map_err(StoreError::Write)
+        write_synced(&self.db, batch)
     }
 
     /// The value at `key`, if the answer is in memory; `None` if the disk would have to be read.
@@ -322,6 +310,13 @@ impl Store {
             .cf_handle(column.name())
             .expect("every column was opened")
     }
+
+    fn handles(&self) -> Vec<&rocksdb::ColumnFamily> {
+        Column::ALL
+            .iter()
+            .map(|column| self.handle(*column))
+            .collect()
+    }
 }
 
 impl std::fmt::Debug for Store {
@@ -349,6 +344,13 @@ fn known_format(path: &Path, found: u32) -> Result<(), StoreError> {
 
 fn fault(error: rocksdb::Error) -> LedgerError {
     LedgerError::Storage(Box::new(error))
+}
+
+/// Writes a batch, and returns when it is on disk.
+fn write_synced(db: &DB, batch: WriteBatch) -> Result<(), StoreError> {
+    let mut options = WriteOptions::default();
+    options.set_sync(true);
+    db.write_opt(batch, &options).map_err(StoreError::Write)
 }
 
 impl Ledger for Store {

@@ -6,7 +6,7 @@
 use interlock_engine::ledger::rows::{
     CountersRow, JournalFloorRow, JournalRow, RestoreRow, StoredRow,
 };
-use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key};
+use interlock_engine::ledger::{Column, Ledger as _, MetaKey, number_key, row};
 use interlock_record::Time;
 use interlock_types::loss::LossRow;
 use rocksdb::WriteBatch;
@@ -40,16 +40,12 @@ impl Store {
     /// [`StoreError::Unreadable`].
     pub fn last_commit(&self, now: Time) -> Result<LastCommit, StoreError> {
         let row = self.last_row();
-        let counters: CountersRow = self
-            .read_row(MetaKey::Counters.bytes())?
-            .unwrap_or_default();
-        let entries = counters.journal;
-        let records = counters.arrivals;
+        let counters = CountersRow::read(self)?;
         Ok(LastCommit {
             store: self.id(),
             row,
-            entries,
-            records,
+            entries: counters.journal,
+            records: counters.arrivals,
             at: now,
         })
     }
@@ -72,8 +68,8 @@ impl Store {
         let has_lost = if last.store == self.id() {
             self.last_row() < last.row
         } else {
-            let bound = self.get(Column::Meta, MetaKey::Consortium.bytes());
-            bound.map_err(StoreError::Unreadable)?.is_none()
+            self.get(Column::Meta, MetaKey::Consortium.bytes())?
+                .is_none()
         };
         if has_lost {
             self.note_loss(Some(last), fresh_id, now)
@@ -90,8 +86,8 @@ impl Store {
         fresh_id: [u8; STORE_ID_BYTES],
         now: Time,
     ) -> Result<(), StoreError> {
-        let entry = self.read_row::<JournalRow>(&number_key(self.last_commit(now)?.entries))?;
-        let floor = self.read_row::<JournalFloorRow>(MetaKey::JournalFloor.bytes())?;
+        let entry = row::<JournalRow>(self, &number_key(self.last_commit(now)?.entries))?;
+        let floor = row::<JournalFloorRow>(self, MetaKey::JournalFloor.bytes())?;
         let since = entry
             .map(|entry| entry.recorded_at)
             .or(floor.map(|floor| floor.recorded_at));
@@ -116,7 +112,7 @@ impl Store {
     /// # Errors
     /// [`StoreError`].
     pub fn note_restore(&self, last: Option<&LastCommit>, now: Time) -> Result<(), StoreError> {
-        let restore = self.read_row::<RestoreRow>(MetaKey::Restore.bytes())?;
+        let restore = row::<RestoreRow>(self, MetaKey::Restore.bytes())?;
         let Some(mut restore) = restore.filter(|row| !row.loss_noted) else {
             return Ok(());
         };
@@ -166,15 +162,7 @@ impl Store {
     /// # Errors
     /// [`StoreError::Unreadable`].
     pub fn loss(&self) -> Result<Option<LossRow>, StoreError> {
-        self.read_row(MetaKey::Loss.bytes())
-    }
-
-    fn read_row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, StoreError> {
-        let bytes = self.get(R::COLUMN, key).map_err(StoreError::Unreadable)?;
-        bytes
-            .map(|bytes| R::decode(&bytes))
-            .transpose()
-            .map_err(StoreError::Unreadable)
+        Ok(row(self, MetaKey::Loss.bytes())?)
     }
 }
 

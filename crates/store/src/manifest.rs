@@ -26,11 +26,8 @@ impl Store {
     /// compacting `meta`. That column is small, has no tags in its keys, and a purge has just flushed it.
     pub(crate) fn rewrite_manifest(&self) -> Result<(), StoreError> {
         let path = self.db.path();
-        let listed = names(path).map_err(|source| StoreError::List {
-            path: path.to_owned(),
-            source,
-        });
-        let old = listed?.into_iter().filter(|name| is_manifest(name));
+        let listed = names(path).map_err(StoreError::listing(path))?;
+        let old = listed.into_iter().filter(|name| is_manifest(name));
         let mut options = CompactOptions::default();
         options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
         let meta = self.handle(Column::Meta);

@@ -42,10 +42,7 @@ pub fn measure_columns(path: &Path) -> Result<ColumnSizes, StoreError> {
             compacted: table_bytes(&db)?,
         })
     };
-    measure().map_err(|source| StoreError::Open {
-        path: path.to_owned(),
-        source,
-    })
+    measure().map_err(StoreError::opening(path))
 }
 
 fn table_bytes(db: &DB) -> Result<BTreeMap<String, u64>, rocksdb::Error> {

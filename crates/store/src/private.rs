@@ -24,10 +24,7 @@ pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
         .mode(DIRECTORY)
         .recursive(true)
         .create(path);
-    made.map_err(|source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    })?;
+    made.map_err(StoreError::listing(path))?;
     // Also one that was there: the process that made it may have been killed before it got here.
     for made in path.ancestors().take(missing + 1) {
         // Some file systems do not let a directory be synced.
@@ -38,11 +35,7 @@ pub(crate) fn make(path: &Path) -> Result<(), StoreError> {
 
 /// Refuses a directory whose mode allows more than `access`.
 pub(crate) fn check(path: &Path, access: SecretAccess) -> Result<(), StoreError> {
-    let found = std::fs::metadata(path);
-    let found = found.map_err(|source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    })?;
+    let found = std::fs::metadata(path).map_err(StoreError::listing(path))?;
     let mode = found.permissions().mode() & 0o777;
     if !access.allows(mode) {
         return Err(StoreError::NotPrivate {
@@ -67,10 +60,7 @@ pub(crate) fn restrict(path: &Path, access: SecretAccess) -> Result<(), StoreErr
     // A failure shows in the check.
     let _ = std::fs::set_permissions(path, std::fs::Permissions::from_mode(DIRECTORY));
     check(path, access)?;
-    let failed = |source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    };
+    let failed = StoreError::listing(path);
     for entry in std::fs::read_dir(path).map_err(failed)? {
         let entry = entry.map_err(failed)?;
         // RocksDB may delete a file meanwhile.

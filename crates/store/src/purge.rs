@@ -187,10 +187,6 @@ impl Store {
             .unwrap_or_else(std::sync::PoisonError::into_inner);
         self.wait_for_brief_snapshots();
         crate::repair::remove_saved_files(self.db.path())?;
-        let all: Vec<&ColumnFamily> = Column::ALL
-            .iter()
-            .map(|column| self.handle(*column))
-            .collect();
         let rows: Vec<Family<'_>> = rows
             .into_iter()
             .map(|(column, rows)| Family {
@@ -199,7 +195,7 @@ impl Store {
                 rows,
             })
             .collect();
-        let purged = purge(&self.db, &all, &rows, &self.cancellation)?;
+        let purged = purge(&self.db, &self.handles(), &rows, &self.cancellation)?;
         if purged.tables > 0 {
             self.rewrite_manifest()?;
         }
@@ -231,11 +227,7 @@ pub(crate) fn purge(
 
     // A running compaction may still keep old versions for a backup that has just ended.
     let was_idle = matches!(db.property_int_value(NUM_RUNNING_COMPACTIONS), Ok(Some(0)));
-    let logs = old_logs(db.path(), || {
-        let mut options = FlushOptions::default();
-        options.set_wait(true);
-        db.flush_cfs_opt(all, &options).map_err(StoreError::Write)
-    })?;
+    let logs = old_logs(db, all)?;
 
     let mut options = CompactOptions::default();
     // By default the lowest level, which has most rows, is not compacted. `Force` writes it twice.
@@ -360,24 +352,24 @@ fn path_of(db: &DB, file: &LiveFile) -> PathBuf {
     db.path().join(file.name.trim_start_matches('/'))
 }
 
-/// The write-ahead logs that `flush` makes obsolete.
-fn old_logs(
-    path: &Path,
-    flush: impl FnOnce() -> Result<(), StoreError>,
-) -> Result<BTreeSet<PathBuf>, StoreError> {
-    let logs = || {
-        logs(path).map_err(|source| StoreError::List {
-            path: path.to_owned(),
-            source,
-        })
-    };
+/// Flushes the columns, and returns the write-ahead logs that this makes obsolete.
+fn old_logs(db: &DB, all: &[&ColumnFamily]) -> Result<BTreeSet<PathBuf>, StoreError> {
+    let logs = || logs(db.path()).map_err(StoreError::listing(db.path()));
     let mut before = logs()?;
-    flush()?;
+    flush(db, all)?;
     // If the memtables were empty, no new log was started, and the latest has no rows.
     if logs()?.last() == before.last() {
         before.pop_last();
     }
     Ok(before)
+}
+
+/// Flushes the memtables of these columns, and waits for it.
+pub(crate) fn flush(db: &DB, columns: &[&ColumnFamily]) -> Result<(), StoreError> {
+    let mut options = FlushOptions::default();
+    options.set_wait(true);
+    db.flush_cfs_opt(columns, &options)
+        .map_err(StoreError::Write)
 }
 
 /// The write-ahead logs in a directory, in order, because their names are numbers of one length.

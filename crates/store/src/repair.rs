@@ -16,7 +16,7 @@ use interlock_types::loss::LossRow;
 use rocksdb::{DB, IteratorMode, Options, ReadOptions};
 use rustix::fs::FlockOperation;
 
-use crate::files::{CURRENT, Damage, Repair, find_damage, names};
+use crate::files::{CURRENT, Damage, Repair, find_damage, is_table, names};
 use crate::purge::logs;
 use crate::{DEFAULT_CACHE_BYTES, LastCommit, STORE_ID_BYTES, Store, StoreError};
 
@@ -56,15 +56,9 @@ pub fn check(path: &Path) -> Result<Checked, StoreError> {
     if let Some(damage) = find_damage(path)? {
         return Err(damage.into());
     }
-    let failed = |source| StoreError::Open {
-        path: path.to_owned(),
-        source,
-    };
+    let failed = StoreError::opening(path);
     if !path.join(CURRENT).exists() {
-        return Err(StoreError::Damaged {
-            path: path.to_owned(),
-            what: "there is no store",
-        });
+        return Err(StoreError::damaged(path, "there is no store"));
     }
 
     let db = open_read_only(path)?;
@@ -85,8 +79,7 @@ pub fn check(path: &Path) -> Result<Checked, StoreError> {
             found.rows += 1;
             found.records += u64::from(*column == Column::Log);
             if *column == Column::Meta && *key == *MetaKey::Loss.bytes() {
-                let loss = <LossRow as StoredRow>::decode(&value);
-                found.loss = Some(loss.map_err(StoreError::Unreadable)?);
+                found.loss = Some(StoredRow::decode(&value)?);
             }
         }
     }
@@ -107,10 +100,7 @@ pub fn stored_charters(path: &Path) -> Result<Vec<SignedCharter>, StoreError> {
         .ok_or_else(|| lacks_column(path))?;
     db.iterator_cf(handle, IteratorMode::Start)
         .map(|row| {
-            let (_, value) = row.map_err(|source| StoreError::Open {
-                path: path.to_owned(),
-                source,
-            })?;
+            let (_, value) = row.map_err(StoreError::opening(path))?;
             <CharterRow as StoredRow>::decode(&value)
                 .and_then(CharterRow::signed)
                 .map_err(StoreError::Unreadable)
@@ -132,38 +122,27 @@ pub fn has_used_counter(path: &Path) -> Result<bool, StoreError> {
         .ok_or_else(|| lacks_column(path))?;
     let format = db
         .get_cf(handle, MetaKey::Format.bytes())
-        .map_err(|source| StoreError::Open {
-            path: path.to_owned(),
-            source,
-        })?;
-    let format = format.and_then(|bytes| bytes.try_into().ok());
+        .map_err(StoreError::opening(path))?
+        .and_then(|bytes| bytes.try_into().ok());
     Ok(format.is_some_and(|bytes| Feature::Counter.is_in(u32::from_be_bytes(bytes))))
 }
 
 /// Opens one column for reading. Neither the files nor the logged rows of the others are loaded.
 fn open_column(path: &Path, column: Column) -> Result<DB, StoreError> {
-    DB::open_cf_for_read_only(&crate::database_options(), path, [column.name()], false).map_err(
-        |source| StoreError::Open {
-            path: path.to_owned(),
-            source,
-        },
-    )
+    DB::open_cf_for_read_only(&crate::database_options(), path, [column.name()], false)
+        .map_err(StoreError::opening(path))
 }
 
 /// Keeps others from opening the store. RocksDB locks the same file. The lock ends when the file is
 /// closed.
 fn lock(path: &Path) -> Result<File, StoreError> {
-    let mut options = OpenOptions::new();
-    let file = options
+    let file = OpenOptions::new()
         .write(true)
         .create(true)
         .truncate(false)
         .mode(0o600)
-        .open(path.join("LOCK"));
-    let file = file.map_err(|source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    })?;
+        .open(path.join("LOCK"))
+        .map_err(StoreError::listing(path))?;
     match rustix::fs::fcntl_lock(&file, FlockOperation::NonBlockingLockExclusive) {
         Ok(()) => Ok(file),
         Err(_) => Err(StoreError::InUse {
@@ -173,10 +152,7 @@ fn lock(path: &Path) -> Result<File, StoreError> {
 }
 
 fn open_read_only(path: &Path) -> Result<DB, StoreError> {
-    let failed = |source| StoreError::Open {
-        path: path.to_owned(),
-        source,
-    };
+    let failed = StoreError::opening(path);
     let known = DB::list_cf(&Options::default(), path).map_err(failed)?;
     if Column::ALL
         .iter()
@@ -191,10 +167,7 @@ fn open_read_only(path: &Path) -> Result<DB, StoreError> {
 }
 
 fn lacks_column(path: &Path) -> StoreError {
-    StoreError::Damaged {
-        path: path.to_owned(),
-        what: "its MANIFEST lacks a column",
-    }
+    StoreError::damaged(path, "its MANIFEST lacks a column")
 }
 
 /// Repairs the files that RocksDB needs to open a store, if any is damaged. `last` is the last
@@ -209,10 +182,7 @@ pub fn repair(
     fresh_id: [u8; STORE_ID_BYTES],
     now: Time,
 ) -> Result<Option<Repaired>, StoreError> {
-    let failed = |source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    };
+    let failed = StoreError::listing(path);
 
     let lock = lock(path)?;
     if find_damage(path)?.is_none() {
@@ -256,10 +226,7 @@ pub fn repair(
 
 /// Repairs one file after the other. Returns what was damaged, and whether commits were lost.
 fn repair_files(path: &Path) -> Result<(Vec<(PathBuf, String)>, bool), StoreError> {
-    let failed = |source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    };
+    let failed = StoreError::listing(path);
     let mut files = Vec::new();
     let mut lost = false;
     while let Some(damage) = find_damage(path)? {
@@ -356,12 +323,6 @@ impl SavedFiles {
     }
 }
 
-fn is_table(name: &str) -> bool {
-    Path::new(name)
-        .extension()
-        .is_some_and(|extension| extension == "sst")
-}
-
 /// Deletes the files that repairs have saved: they may hold what was erased since.
 pub(crate) fn remove_saved_files(path: &Path) -> Result<(), StoreError> {
     let remove = || -> io::Result<()> {
@@ -370,10 +331,7 @@ pub(crate) fn remove_saved_files(path: &Path) -> Result<(), StoreError> {
         }
         Ok(())
     };
-    remove().map_err(|source| StoreError::List {
-        path: path.to_owned(),
-        source,
-    })
+    remove().map_err(StoreError::listing(path))
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ impl Store {
     /// [`StoreError::Unreadable`].
     pub fn meta(&self, key: MetaKey) -> Result<Option<Vec<u8>>, StoreError> {
         let row = self.db.get_cf(self.handle(Column::Meta), key.bytes());
-        row.map_err(|error| StoreError::Unreadable(crate::fault(error)))
+        Ok(row.map_err(crate::fault)?)
     }
 
     fn format(&self) -> Result<u32, StoreError> {
@@ -92,8 +92,7 @@ impl Store {
             options.fill_cache(false);
             for row in snapshot.iterator_cf_opt(self.handle(*column), options, IteratorMode::Start)
             {
-                let (key, value) =
-                    row.map_err(|error| StoreError::Unreadable(crate::fault(error)))?;
+                let (key, value) = row.map_err(crate::fault)?;
                 if !visit(*column, &key, &value) {
                     return Ok(());
                 }
@@ -126,10 +125,7 @@ pub fn discard(path: &Path) -> Result<(), StoreError> {
     }
     repair::remove_saved_files(path)?;
     scratch::remove(path)?;
-    DB::destroy(&Options::default(), path).map_err(|source| StoreError::Open {
-        path: path.to_owned(),
-        source,
-    })
+    DB::destroy(&Options::default(), path).map_err(StoreError::opening(path))
 }
 
 #[cfg(test)]

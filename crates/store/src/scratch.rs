@@ -7,7 +7,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use chacha20poly1305::aead::{Aead as _, KeyInit as _};
+use chacha20poly1305::aead::Aead as _;
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
 use rocksdb::{
@@ -15,7 +15,7 @@ use rocksdb::{
     DBCompressionType, IteratorMode, Options, ReadOptions, WriteBatch, WriteOptions,
 };
 
-use crate::content_keys::{KEY_BYTES, Key, no_randomness};
+use crate::content_keys::{Key, cipher, no_randomness};
 use crate::{Store, StoreError, database_options, fault, private};
 
 /// The directory's name inside the store's.
@@ -46,7 +46,7 @@ impl ScratchLedger {
     fn with_buffers(store: &Path, buffer_bytes: usize) -> Result<Self, StoreError> {
         let mut key = Key::default();
         getrandom::fill(key.as_mut()).map_err(no_randomness)?;
-        let key: &[u8; KEY_BYTES] = &key;
+
         let path = store.join(DIRECTORY);
         if path.exists() {
             return Err(StoreError::List {
@@ -68,7 +68,7 @@ impl ScratchLedger {
             .map_err(|source| StoreError::Open { path, source })?;
         Ok(Self {
             db,
-            cipher: ChaCha20Poly1305::new(key.into()),
+            cipher: cipher(&key),
             sealed: 0,
             _directory: directory,
         })
@@ -141,14 +141,14 @@ impl Ledger for ScratchLedger {
         }
         let mut options = ReadOptions::default();
         options.set_iterate_range(from..to);
-        let rows = self
-            .db
-            .iterator_cf_opt(self.handle(column), options, IteratorMode::Start);
-        let rows = rows.take(most).map(|row| {
-            let (key, stored) = row.map_err(fault)?;
-            Ok((key.into_vec(), self.unseal(&stored)?))
-        });
-        rows.collect()
+        self.db
+            .iterator_cf_opt(self.handle(column), options, IteratorMode::Start)
+            .take(most)
+            .map(|row| {
+                let (key, stored) = row.map_err(fault)?;
+                Ok((key.into_vec(), self.unseal(&stored)?))
+            })
+            .collect()
     }
 }
 

@@ -19,23 +19,14 @@ const HEAD_BYTES: usize = 5;
 /// What a frame holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FrameKind {
-    Begin,
-    Records,
-    Rows,
-    End,
+    Begin = 1,
+    Records = 2,
+    Rows = 3,
+    End = 4,
 }
 
 impl FrameKind {
     const ALL: [Self; 4] = [Self::Begin, Self::Records, Self::Rows, Self::End];
-
-    const fn number(self) -> u8 {
-        match self {
-            Self::Begin => 1,
-            Self::Records => 2,
-            Self::Rows => 3,
-            Self::End => 4,
-        }
-    }
 }
 
 /// Why a file cannot be read on. Nothing of the frame was taken.
@@ -112,7 +103,7 @@ impl<'a> FrameWriter<'a> {
             }
         };
 
-        self.put(&[kind.number()])?;
+        self.put(&[kind as u8])?;
         self.put(&length.to_be_bytes())?;
         self.put(payload)?;
         let check = check(&self.hash);
@@ -128,10 +119,11 @@ impl<'a> FrameWriter<'a> {
 
 /// The check behind a frame: the first bytes of SHA-256 over all of the file up to there.
 fn check(hash: &Sha256) -> [u8; CHECK_BYTES] {
-    let digest: [u8; 32] = hash.clone().finalize().into();
-    let mut check = [0; CHECK_BYTES];
-    check.copy_from_slice(&digest[..CHECK_BYTES]);
-    check
+    *hash
+        .clone()
+        .finalize()
+        .first_chunk()
+        .expect("a digest is longer than a checksum")
 }
 
 /// Reads frames.
@@ -196,18 +188,14 @@ impl<'a> FrameReader<'a> {
         let [number, length @ ..] = head;
         let kind = FrameKind::ALL
             .into_iter()
-            .find(|kind| kind.number() == number);
+            .find(|kind| *kind as u8 == number);
         let kind = kind.ok_or_else(|| self.damaged("a frame of an unknown kind"))?;
         let length = u32::from_be_bytes(length) as usize;
         if length > MAX_FRAME_BYTES {
             return Err(self.damaged("a frame that is too long"));
         }
         let mut payload = vec![0; length];
-        let expected = if self.fill(&mut payload)? {
-            Some(check(&self.hash))
-        } else {
-            None
-        };
+        let expected = self.fill(&mut payload)?.then(|| check(&self.hash));
         let (Some(expected), Some(found)) = (expected, self.take::<CHECK_BYTES>()?) else {
             return Err(cut_off);
         };

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Nonce};
+use chacha20poly1305::Nonce;
+use chacha20poly1305::aead::{Aead as _, Payload};
 use interlock_engine::ledger::rows::{LoanCheckRow, PackedLoanRow, PurgeRow, StoredRow};
 use interlock_engine::ledger::{Column, LOAN_CHECKS, LOANS, LedgerError, PURGES};
 use interlock_record::StatementId;
@@ -13,7 +13,7 @@ use rocksdb::WriteBatch;
 
 use super::BackupError;
 use super::messages::KeyValue;
-use crate::content_keys::{ContentKeys, KEY_BYTES, Key, no_randomness};
+use crate::content_keys::{ContentKeys, Key, cipher, no_randomness};
 use crate::{Store, StoreError};
 
 /// The associated data of a sealed row.
@@ -27,7 +27,7 @@ impl Store {
     /// # Errors
     /// [`StoreError::Unreadable`].
     pub fn loan_content_ids(&self) -> Result<BTreeSet<StatementId>, StoreError> {
-        let mut ids = self.queued_content_keys().map_err(StoreError::Unreadable)?;
+        let mut ids = self.queued_content_keys()?;
         ids.extend(self.live_loans()?);
         Ok(ids)
     }
@@ -69,7 +69,7 @@ impl Store {
         let mut ids = Vec::new();
         let mut from = Some(LOAN_CHECKS.to_vec());
         while let Some(key) = from {
-            let (rows, next) = LoanCheckRow::page(self, &key).map_err(StoreError::Unreadable)?;
+            let (rows, next) = LoanCheckRow::page(self, &key)?;
             ids.extend(rows.iter().filter_map(LoanCheckRow::content_key));
             from = next;
         }
@@ -79,7 +79,7 @@ impl Store {
     fn live_loans(&self) -> Result<Vec<StatementId>, StoreError> {
         let mut ids = self.live_summaries()?;
         let mut failed = None;
-        let scanned = self.scan(Column::Retention, |key, value| {
+        self.scan(Column::Retention, |key, value| {
             match key.starts_with(LOANS).then(|| PackedLoanRow::decode(value)) {
                 Some(Ok(PackedLoanRow(row))) => {
                     ids.extend(StatementId::from_slice(&row.content_id));
@@ -88,10 +88,8 @@ impl Store {
                 None => {}
             }
             failed.is_none() && key < PURGES
-        });
-        scanned
-            .and(failed.map_or(Ok(ids), Err))
-            .map_err(StoreError::Unreadable)
+        })?;
+        failed.map_or(Ok(ids), |error| Err(error.into()))
     }
 }
 
@@ -110,12 +108,7 @@ pub(super) fn seal_loans(rows: &mut Vec<KeyValue>, keys: &ContentKeys) -> Result
         } else {
             <LoanCheckRow as StoredRow>::decode(&row.value)?.content_key()
         };
-        let column = Column::Retention.name();
-        let what = "a loan without a content id";
-        id.ok_or_else(|| LedgerError::Corrupt {
-            column,
-            what: what.to_owned(),
-        })
+        id.ok_or_else(|| LedgerError::corrupt(Column::Retention, "a loan without a content id"))
     });
     let ids = ids.collect::<Result<Vec<_>, _>>()?;
 
@@ -155,9 +148,4 @@ pub(super) fn open_loan(key: &Key, row: &KeyValue) -> Option<KeyValue> {
         .decrypt(&Nonce::from(*nonce), Payload { msg, aad: DOMAIN })
         .ok()?;
     KeyValue::decode(opened.as_slice()).ok()
-}
-
-fn cipher(key: &Key) -> ChaCha20Poly1305 {
-    let key: &[u8; KEY_BYTES] = key;
-    ChaCha20Poly1305::new(key.into())
 }

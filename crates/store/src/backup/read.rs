@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use interlock_engine::ledger::rows::{LoanCheckRow, LogRow, RestoreRow, StoredRow};
 use interlock_engine::ledger::{Column, MetaKey, Origin};
 use interlock_record::{
-    Digest, Entry, RecordError, Signature, SignedRecord, StatementId, Time, peek_header, record_id,
+    Digest, Entry, Signature, SignedRecord, StatementId, Time, peek_header, record_id,
     root_of_leaves, statement_id,
 };
 use prost::Message as _;
-use rocksdb::{FlushOptions, WriteBatch, WriteOptions};
+use rocksdb::{WriteBatch, WriteOptions};
 
 use super::frames::{FrameError, FrameKind, FrameReader};
 use super::loans::{open_loan, sealed_loan};
@@ -20,6 +20,7 @@ use super::messages::{Begin, End, Record, Records, Rows, SealedEntry};
 use super::seal::open;
 use super::write::travels;
 use crate::content_keys::{ContentKeys, Found};
+use crate::purge::flush;
 use crate::{STORE_ID_BYTES, Store, StoreError, known_format};
 
 /// The suffix of the temporary directory's name.
@@ -283,12 +284,11 @@ impl Restore<'_> {
         frames: &FrameReader<'_>,
         batch: &mut WriteBatch,
     ) -> Result<(), RestoreError> {
-        let damaged = |_| frames.damaged("a record does not decode");
         for record in message.records {
             let row = <LogRow as StoredRow>::decode(&record.row);
             let mut row = row.map_err(|_| frames.damaged("a row of the log does not decode"))?;
             let key = record.key.clone();
-            row.record = self.record(record, frames)?.map_err(damaged)?.encode();
+            row.record = self.record(record, frames)?.encode();
             batch.put_cf(self.store.handle(Column::Log), key, StoredRow::encode(&row));
             self.end.records += 1;
         }
@@ -300,7 +300,7 @@ impl Restore<'_> {
         &mut self,
         record: Record,
         frames: &FrameReader<'_>,
-    ) -> Result<Result<SignedRecord, RecordError>, RestoreError> {
+    ) -> Result<SignedRecord, RestoreError> {
         let id = record_id(&record.header);
         let ids: Vec<StatementId> = (0..)
             .zip(&record.entries)
@@ -317,23 +317,16 @@ impl Restore<'_> {
         }
         let leaves: Vec<Digest> = body.iter().map(Entry::leaf).collect();
 
-        let Some(signature) = Signature::from_slice(&record.signature) else {
-            return Ok(Err(RecordError::Undecodable { what: "signature" }));
-        };
+        let damaged = || frames.damaged("a record does not decode");
         let signed = SignedRecord {
             header: record.header,
-            signature,
+            signature: Signature::from_slice(&record.signature).ok_or_else(damaged)?,
             body,
         };
-
-        let header = peek_header(&signed);
-        Ok(header.and_then(|header| {
-            if header.body_root == root_of_leaves(&leaves) {
-                Ok(signed)
-            } else {
-                Err(RecordError::WrongBodyRoot)
-            }
-        }))
+        if !peek_header(&signed).is_ok_and(|header| header.body_root == root_of_leaves(&leaves)) {
+            return Err(damaged().into());
+        }
+        Ok(signed)
     }
 
     fn entry(
@@ -378,16 +371,6 @@ impl Restore<'_> {
             begin.store_format.to_be_bytes(),
         );
         self.store.write(batch)?;
-        let all: Vec<_> = Column::ALL
-            .iter()
-            .map(|column| self.store.handle(*column))
-            .collect();
-        let mut options = FlushOptions::default();
-        options.set_wait(true);
-        self.store
-            .db
-            .flush_cfs_opt(&all, &options)
-            .map_err(StoreError::Write)?;
-        Ok(())
+        Ok(flush(&self.store.db, &self.store.handles())?)
     }
 }

@@ -1,20 +1,16 @@
 //! A statement's content, encrypted under its content key.
+//!
+//! A key only ever seals one thing, the same salt and statement each time, so the nonce is constant.
 
-use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Nonce};
+use chacha20poly1305::Nonce;
+use chacha20poly1305::aead::{Aead as _, Payload};
 use interlock_record::{Entry, SALT_BYTES, StatementId};
 use zeroize::Zeroizing;
 
-use crate::content_keys::{KEY_BYTES, Key};
+use crate::content_keys::{Key, cipher};
 
 /// What is authenticated along with the content begins so; the statement's id follows.
 const DOMAIN: &[u8] = b"interlock/backup-content/v1\0";
-
-/// A key seals one thing for ever, the same salt and statement each time: so the nonce is constant.
-fn cipher(key: &Key) -> (ChaCha20Poly1305, Nonce) {
-    let key: &[u8; KEY_BYTES] = key;
-    (ChaCha20Poly1305::new(key.into()), Nonce::default())
-}
 
 fn domain(id: StatementId) -> Vec<u8> {
     [DOMAIN, &id.0].concat()
@@ -26,10 +22,10 @@ pub(super) fn seal(key: &Key, id: StatementId, entry: &Entry) -> Option<Vec<u8>>
         return None;
     };
     let content = Zeroizing::new([salt.as_slice(), statement].concat());
-    let (cipher, nonce) = cipher(key);
+
     let aad = domain(id);
-    let sealed = cipher.encrypt(
-        &nonce,
+    let sealed = cipher(key).encrypt(
+        &Nonce::default(),
         Payload {
             msg: &content,
             aad: &aad,
@@ -41,11 +37,10 @@ pub(super) fn seal(key: &Key, id: StatementId, entry: &Entry) -> Option<Vec<u8>>
 /// The entry that was sealed; `None` where it was sealed under another key, or for another
 /// statement.
 pub(super) fn open(key: &Key, id: StatementId, sealed: &[u8]) -> Option<Entry> {
-    let (cipher, nonce) = cipher(key);
     let aad = domain(id);
-    let content = cipher
+    let content = cipher(key)
         .decrypt(
-            &nonce,
+            &Nonce::default(),
             Payload {
                 msg: sealed,
                 aad: &aad,

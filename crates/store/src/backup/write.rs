@@ -72,8 +72,8 @@ impl Store {
         let snapshot = self.db.snapshot();
 
         let consortium = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Consortium.bytes());
-        let format = snapshot.get_cf(self.handle(Column::Meta), MetaKey::Format.bytes());
-        let format = format
+        let format = snapshot
+            .get_cf(self.handle(Column::Meta), MetaKey::Format.bytes())
             .map_err(crate::fault)?
             .and_then(|bytes| bytes.try_into().ok());
         let begin = Begin {
@@ -168,15 +168,11 @@ impl Backup<'_> {
         for (key, row, record) in taken {
             let mut entries = Vec::with_capacity(record.signed().body.len());
             for (index, entry) in (0..).zip(&record.signed().body) {
-                let sealed = match content(entry) {
-                    // A statement whose key was destroyed counts as erased, even if its content is
-                    // still in the store.
-                    Some(_) => keys
-                        .next()
-                        .flatten()
-                        .and_then(|key| seal(&key, statement_id(&record.id(), index), entry)),
-                    None => None,
-                };
+                // A statement whose key was destroyed counts as erased, even if its content is
+                // still in the store.
+                let content_key = content(entry).and_then(|_| keys.next()?);
+                let sealed = content_key
+                    .and_then(|key| seal(&key, statement_id(&record.id(), index), entry));
 
                 match &sealed {
                     Some(_) => self.end.statements += 1,

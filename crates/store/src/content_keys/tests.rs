@@ -93,10 +93,9 @@ fn a_newer_format_and_what_holds_no_keys_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     let (path, empty) = (dir.path().join("keys"), dir.path().join("none"));
     let keys = ContentKeys::open(&path).unwrap();
-    write(&keys.db, |batch| {
-        batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat());
-    })
-    .unwrap();
+    let mut batch = WriteBatch::default();
+    batch.put(NAME, [[FORMAT + 1].as_slice(), &keys.name()].concat());
+    write_synced(&keys.db, batch).unwrap();
     drop(keys);
     let error = ContentKeys::open(&path).unwrap_err();
     assert!(

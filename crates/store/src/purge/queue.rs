@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{LogRow, PurgeRow, StoredRow};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, PURGES, end_of_prefix};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, PURGES, end_of_prefix, pages};
 use interlock_record::{StatementId, statement_id};
 use rocksdb::WriteBatch;
 
@@ -41,9 +41,11 @@ impl Batch {
                 .filter_map(|id| StatementId::from_slice(id)),
         );
         for rows in columns {
-            let column = Column::named(&rows.name).ok_or_else(|| LedgerError::Corrupt {
-                column: Column::Retention.name(),
-                what: format!("a purge of the unknown column {:?}", rows.name),
+            let column = Column::named(&rows.name).ok_or_else(|| {
+                LedgerError::corrupt(
+                    Column::Retention,
+                    format!("a purge of the unknown column {:?}", rows.name),
+                )
             })?;
             self.rows.entry(column).or_default().0.extend(rows.prefixes);
         }
@@ -61,7 +63,7 @@ impl Store {
     pub fn destroy_queued(&self, keys: &ContentKeys) -> Result<Option<Purged>, StoreError> {
         let mut total = None;
         loop {
-            let batch = self.next_batch().map_err(StoreError::Unreadable)?;
+            let batch = self.next_batch()?;
             if batch.entries.is_empty() {
                 return Ok(total);
             }
@@ -88,7 +90,7 @@ impl Store {
     pub fn destroy_everything(&self, keys: &ContentKeys) -> Result<Purged, StoreError> {
         let mut erased = Vec::new();
         let mut failed = None;
-        let scanned = self.scan(Column::Log, |_, value| {
+        self.scan(Column::Log, |_, value| {
             match <LogRow as StoredRow>::decode(value).and_then(|row| row.verified()) {
                 Ok(record) => erased.extend(
                     (0..)
@@ -102,10 +104,10 @@ impl Store {
                 failed = keys.overwrite_existing(&std::mem::take(&mut erased)).err();
             }
             failed.is_none() && self.cancellation.check().is_ok()
-        });
-        scanned
-            .map_err(StoreError::Unreadable)
-            .and(failed.map_or(Ok(()), Err))?;
+        })?;
+        if let Some(error) = failed {
+            return Err(error);
+        }
         self.cancellation.check()?;
         keys.overwrite_existing(&erased)?;
         keys.purge(Prefixes([Vec::new()].into()))?;
@@ -125,14 +127,13 @@ impl Store {
 
     fn next_batch(&self) -> Result<Batch, LedgerError> {
         let mut batch = Batch::default();
-        let mut from = PURGES.to_vec();
         let end = end_of_prefix(PURGES);
-        while !batch.is_full() {
-            let page = self.range(Column::Retention, &from, &end, PAGE_ROWS)?;
-            let Some((last, _)) = page.last() else { break };
-            from = [last.as_slice(), &[0]].concat();
-            for (key, value) in page {
+        for page in pages(self, Column::Retention, PURGES.to_vec(), end, PAGE_ROWS) {
+            for (key, value) in page? {
                 batch.add(key, &value)?;
+            }
+            if batch.is_full() {
+                break;
             }
         }
         Ok(batch)

@@ -6,6 +6,7 @@ use interlock_record::characters::{ascii_form, is_invisible};
 use interlock_record::{IdType, find_identifier};
 use unicode_normalization::UnicodeNormalization as _;
 
+use crate::digits::{is_digits, is_digits_or};
 use crate::{Cause, cause};
 
 /// Stands for a formula without a value. It is text so that a copy of the row is refused too.
@@ -115,8 +116,7 @@ pub fn is_placeholder(text: &str) -> bool {
 /// The type of identifier that a whole cleaned cell is, if it is unlikely to be one by accident.
 pub(crate) fn identifier_type(text: &str) -> Option<IdType> {
     const LENGTHS: std::ops::RangeInclusive<usize> = 11..=24;
-    let is_part = |byte: u8| byte.is_ascii_digit() || b"xX+ -.".contains(&byte);
-    if !LENGTHS.contains(&text.len()) || !text.bytes().all(is_part) {
+    if !LENGTHS.contains(&text.len()) || !is_digits_or(text, "xX+ -.") {
         return None;
     }
     if text.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
@@ -156,7 +156,7 @@ fn is_exponential(text: &str) -> bool {
         return false;
     };
     let exponent = exponent.strip_prefix('+').unwrap_or(exponent);
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let digits = |text: &str| !text.is_empty() && is_digits(text);
     let whole = number
         .split_once(['.', ','])
         .is_none_or(|(one, rest)| one.len() == 1 && digits(rest));
@@ -180,10 +180,7 @@ pub fn whole_number(text: &str) -> Option<u64> {
         return None;
     }
     let digits = text.replace(',', "");
-    digits
-        .bytes()
-        .all(|byte| byte.is_ascii_digit())
-        .then(|| digits.parse().ok())?
+    is_digits(&digits).then(|| digits.parse().ok())?
 }
 
 /// A phone or card number as it is dialled or printed, where a program has saved it as an amount: in groups (13,912,345,678),

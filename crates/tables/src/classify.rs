@@ -7,8 +7,9 @@ use std::fmt;
 
 use interlock_record::Country;
 
-use crate::cell::{clean, identifier_type, is_blank, is_placeholder};
+use crate::cell::{clean, is_blank, is_placeholder};
 use crate::country::resembles;
+use crate::digits::{is_digits_or, leading_digits};
 use crate::header::{Column, Header};
 use crate::matcher::{Matcher, is_titles};
 use crate::source::Record;
@@ -80,21 +81,6 @@ pub enum Skip {
     OtherSheet,
 }
 
-impl Skip {
-    /// Its name for programs.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::AboveHeader => "above_header",
-            Self::Header => "header",
-            Self::Total => "total",
-            Self::Note => "note",
-            Self::Heading => "heading",
-            Self::Hidden => "hidden",
-            Self::OtherSheet => "other_sheet",
-        }
-    }
-}
-
 impl From<Skip> for Cause {
     fn from(skip: Skip) -> Self {
         match skip {
@@ -142,10 +128,7 @@ pub(crate) fn classify(record: &Record, header: &Header, matcher: &Matcher<'_>) 
 
     // Elsewhere, what looks like a Chinese mobile number may be a total in rupiah.
     let has_identifier = if matcher.options.country == Country::CHINA {
-        record
-            .cells
-            .iter()
-            .any(|cell| identifier_type(&clean(cell)).is_some())
+        record.has_identifier()
     } else {
         names_borrower()
     };
@@ -189,23 +172,24 @@ fn names_several_pages(cell: &str) -> bool {
 
 /// Whether a row repeats the header, in either language, or only adds subtitles to unread columns.
 fn is_header(record: &Record, header: &Header, matcher: &Matcher<'_>) -> bool {
-    let cell = |place: usize| record.cells.get(place).unwrap_or_default();
     if !is_titles(record) {
         return false;
     }
-    if header.read_places().all(|place| is_blank(cell(place))) {
-        let subtitles = record.cells.iter().filter(|cell| !is_blank(cell)).count();
+    if header
+        .read_places()
+        .all(|place| is_blank(record.cell(place)))
+    {
         let spans = |place| {
-            header.titles.get(place).is_some_and(String::is_empty) && !is_blank(cell(place))
+            header.titles.get(place).is_some_and(String::is_empty) && !is_blank(record.cell(place))
         };
         return header.lines.1 > 0
             && record.line == header.lines.1 + 1
-            && subtitles > 1
+            && record.width() > 1
             && (0..record.cells.len()).any(spans);
     }
     header.places.iter().enumerate().all(|(column, places)| {
         places.iter().all(|place| {
-            let title = Title::new(cell(*place));
+            let title = Title::new(record.cell(*place));
             title.text == header.titles[*place]
                 || matcher.columns_named(&title).any(|it| it == column)
         })
@@ -222,7 +206,7 @@ pub(crate) fn is_other_header(record: &Record, matcher: &Matcher<'_>) -> bool {
 fn total_or_note(record: &Record, header: &Header, matcher: &Matcher<'_>) -> Option<Skip> {
     let columns = matcher.columns;
     let country = matcher.options.country;
-    let cell = |place: usize| clean(record.cells.get(place).unwrap_or_default());
+    let cell = |place: usize| clean(record.cell(place));
     let values = || {
         header
             .read_places()
@@ -300,7 +284,7 @@ fn total_label(cell: &str) -> Option<String> {
     {
         return Some(String::new());
     }
-    let is_count = |rest: &&str| rest.starts_with(|letter: char| letter.is_ascii_digit());
+    let is_count = |rest: &&str| leading_digits(rest) > 0;
     let after_total = TOTALS.iter().find_map(|total| {
         let rest = text.strip_prefix(total)?;
         // "total-1" and "sum2" may be identifiers.
@@ -330,8 +314,6 @@ fn is_amount(cell: &str, country: Country) -> bool {
     let number = cell.trim_matches(|letter: char| !letter.is_ascii() || " $%".contains(letter));
     let number = number.strip_prefix('-').unwrap_or(number);
     !number.is_empty()
-        && number
-            .bytes()
-            .all(|byte| byte.is_ascii_digit() || b",.".contains(&byte))
+        && is_digits_or(number, ",.")
         && (number.len() <= max_digits || number.contains([',', '.']))
 }

@@ -3,8 +3,8 @@
 use interlock_record::{Country, IdType, IdentifierError, NEWEST_RULES, normalise, normalise_in};
 
 use crate::cell::{identifier_type, plain_number};
-use crate::identifiers::PASSPORT_COUNTRY_COLUMN;
-use crate::moment::{UtcOffset, moment};
+use crate::digits::is_digits;
+use crate::moment::is_moment;
 use crate::row::Row;
 use crate::{Cause, cause};
 
@@ -45,11 +45,7 @@ impl Row<'_> {
         if home.has_distinctive_numbers() || normalise(IdType::IdNumber, number, 1).is_ok() {
             return Ok(());
         }
-        let column = self
-            .columns
-            .iter()
-            .position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
-        let nationality = column.and_then(|it| self.value(it).ok()?);
+        let nationality = self.nationality().unwrap_or_default();
         let Some(other) = nationality.filter(|it| !names_country(it, home)) else {
             return Ok(());
         };
@@ -83,8 +79,8 @@ pub(crate) fn resembles(text: &str, country: Country) -> Option<IdType> {
     let number = plain_number(text.to_owned());
     let is_number = country.has_scheme()
         && normalise_in(country, IdType::IdNumber, &number, NEWEST_RULES).is_ok();
-    let is_date = || moment(text, UtcOffset::default()).is_ok();
-    let is_serial = text.len() >= MIN_SERIAL_DIGITS && text.bytes().all(|it| it.is_ascii_digit());
+    let is_date = || is_moment(text);
+    let is_serial = text.len() >= MIN_SERIAL_DIGITS && is_digits(text);
     if is_number && country.has_distinctive_numbers() {
         Some(IdType::IdNumber)
     } else if text.starts_with(['0', '+', '(']) && country.has_mobile(text) && !is_date() {

@@ -1,15 +1,17 @@
 //! A table's header: where each known column is.
 
 use std::collections::BTreeMap;
+use std::fmt::Debug;
 
+use interlock_i18n::Message;
 use interlock_record::IdType;
 
-use crate::Cause;
 use crate::cell::column_letters;
 use crate::layout::OpenObstacle;
 use crate::names::is_named;
 use crate::owner::Owner;
-use crate::title::folded;
+use crate::title::{Title, folded};
+use crate::{Cause, cause};
 
 /// A column that a reader knows.
 #[derive(Debug, Clone, Copy)]
@@ -88,38 +90,64 @@ pub(crate) struct NoHeader {
 
 pub(crate) type Found = Result<Header, NoHeader>;
 
+impl Column {
+    /// The refusal of a header in which all of these titles stand for it. `letters` are their places.
+    pub(crate) fn duplicated(&self, titles: &[impl Debug], letters: Option<&Message>) -> Cause {
+        let name = format!("{:?}", self.name);
+        cause!(
+            DuplicateColumn,
+            name,
+            titles = format!("{titles:?}"),
+            letters = letters.cloned()
+        )
+    }
+}
+
+/// The index of the column with this name.
+pub(crate) fn column_named(columns: &[Column], name: &str) -> Option<usize> {
+    columns.iter().position(|it| it.name == name)
+}
+
 impl Header {
-    /// The header of a list that has only values, one per line.
+    /// The header of a list that has only values of the first column, one per line.
     pub(crate) fn of_list(columns: &[Column]) -> Self {
         let titles = columns
             .iter()
             .take(1)
             .map(|column| column.name.to_owned())
             .collect();
-        Self::new((0, 0), titles, vec![vec![0]], columns)
+        Self {
+            titles,
+            ..Self::default()
+        }
+        .with_places(vec![vec![0]], columns)
     }
 
-    pub(crate) fn new(
-        lines: (u64, u64),
-        titles: Vec<String>,
-        places: Vec<Vec<usize>>,
-        columns: &[Column],
-    ) -> Self {
-        let typed = columns
+    /// A header in which no column is known yet.
+    pub(crate) fn new(lines: (u64, u64), titles: &[Title]) -> Self {
+        let (titles, groups) = titles
             .iter()
-            .zip(&places)
-            .filter_map(|(it, places)| Some((it.id_type()?, places)));
-        let mut identifiers: Vec<_> = typed
-            .flat_map(|(id_type, places)| places.iter().map(move |it| (id_type, *it)))
-            .collect();
-        identifiers.sort_by_key(|(id_type, _)| IdType::ALL.iter().position(|it| it == id_type));
+            .map(|it| (it.text.clone(), it.group.clone()))
+            .unzip();
         Self {
             lines,
             titles,
-            places,
-            identifiers,
+            groups,
             ..Self::default()
         }
+    }
+
+    /// Sets the places of each known column.
+    pub(crate) fn with_places(mut self, places: Vec<Vec<usize>>, columns: &[Column]) -> Self {
+        for (column, places) in columns.iter().zip(&places) {
+            if let Some(id_type) = column.id_type() {
+                self.identifiers
+                    .extend(places.iter().map(|it| (id_type, *it)));
+            }
+        }
+        self.identifiers
+            .sort_by_key(|(id_type, _)| IdType::ALL.iter().position(|it| it == id_type));
+        Self { places, ..self }
     }
 
     /// How many columns are known.

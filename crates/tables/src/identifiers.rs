@@ -7,7 +7,8 @@ use interlock_record::{
 
 use crate::cell::{is_placeholder, plain_number};
 use crate::country::qualified;
-use crate::header::Column;
+use crate::digits::is_digits;
+use crate::header::{Column, column_named};
 use crate::mask::mask_identifiers;
 use crate::rounded::ends_in_zeros;
 use crate::row::Row;
@@ -319,17 +320,11 @@ impl Row<'_> {
             .identifiers
             .iter()
             .filter_map(|&(id_type, place)| {
-                Some(match self.identifier_at(id_type, place).transpose()? {
-                    Ok((id_type, value)) => IdentifierCell {
-                        id_type,
-                        place,
-                        value: Ok(value),
-                    },
-                    Err(cause) => IdentifierCell {
-                        id_type,
-                        place,
-                        value: Err(cause),
-                    },
+                let read = self.identifier_at(id_type, place).transpose()?;
+                Some(IdentifierCell {
+                    id_type: read.as_ref().map_or(id_type, |it| it.0),
+                    place,
+                    value: read.map(|it| it.1),
                 })
             })
     }
@@ -388,10 +383,7 @@ impl Row<'_> {
         if let Some(id_type) = self.document_type {
             return Ok(id_type);
         }
-        let column = self
-            .columns
-            .iter()
-            .position(|it| it.name == DOCUMENT_TYPE_COLUMN.name);
+        let column = column_named(self.columns, DOCUMENT_TYPE_COLUMN.name);
         let Some(type_place) = column.and_then(|column| self.header.place(column)) else {
             return Ok(IdType::IdNumber);
         };
@@ -412,14 +404,16 @@ impl Row<'_> {
         }
     }
 
+    /// The value under [`PASSPORT_COUNTRY_COLUMN`].
+    pub(crate) fn nationality(&self) -> Result<Option<String>, Cause> {
+        column_named(self.columns, PASSPORT_COUNTRY_COLUMN.name)
+            .map_or(Ok(None), |it| self.value(it))
+    }
+
     /// A passport with the country from its own column, if the number is written without it.
     fn with_country(&self, number: String) -> Result<String, Cause> {
         let id_type = IdType::Passport;
-        let column = self
-            .columns
-            .iter()
-            .position(|it| it.name == PASSPORT_COUNTRY_COLUMN.name);
-        let country = column.map_or(Ok(None), |column| self.value(column))?;
+        let country = self.nationality()?;
         Ok(
             match (normalise(id_type, &number, id_type.since_rules()), country) {
                 (Err(IdentifierError::Country { .. }), Some(country)) => {
@@ -434,7 +428,7 @@ impl Row<'_> {
 /// An identity number whose final X was typed as a character that looks like it.
 fn with_final_x(value: String) -> String {
     match value.strip_suffix(['Ⅹ', 'ⅹ', '×', '✕', 'Χ', 'χ', 'Х', 'х']) {
-        Some(digits) if digits.len() == 17 && digits.bytes().all(|it| it.is_ascii_digit()) => {
+        Some(digits) if digits.len() == 17 && is_digits(digits) => {
             format!("{digits}X")
         }
         _ => value,
@@ -443,7 +437,7 @@ fn with_final_x(value: String) -> String {
 
 /// Whether characters of a number have been replaced to hide it. A hash is not masked.
 pub fn is_masked(value: &str) -> bool {
-    if value.bytes().all(|byte| byte.is_ascii_digit()) {
+    if is_digits(value) {
         return false;
     }
     // A CURP has an X for each letter that a name lacks.

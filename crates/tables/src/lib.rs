@@ -12,6 +12,7 @@ mod classify;
 mod country;
 mod dated;
 mod decode;
+mod digits;
 mod header;
 mod identifiers;
 mod layout;
@@ -43,6 +44,7 @@ pub use classify::{Outcome, Skip};
 pub use country::{has_foreign_number, qualified};
 pub use dated::{WrittenDate, english_month, is_currency_sign, undated, wording, written_dates};
 pub use decode::{BadText, decode};
+pub use digits::{digit_count, has_digit, is_digits, is_digits_or, leading_digits};
 pub use header::{Column, ColumnUsage, FileColumn};
 pub use identifiers::{
     IdentifierCell, PASSPORT_COUNTRY_COLUMN, column_id_type, document_type, identifier_column,
@@ -63,7 +65,10 @@ pub use listed::match_titles;
 pub use mask::{mask, mask_identifiers};
 pub use matcher::usual_name;
 pub use mistakes::{FileErrors, Mistakes, TableError};
-pub use moment::{MONTH_NAMES, Moment, MomentError, UtcOffset, is_no_date, moment, month};
+pub use moment::{
+    MONTH_NAMES, Moment, MomentError, UtcOffset, is_moment, is_no_date, looks_like_date, moment,
+    month,
+};
 pub use outline::{ColumnOutline, Outline, SheetOutline};
 pub use owner::{names_borrower, names_party, names_staff};
 pub use rounded::{RoundedNumbers, ends_in_zeros, is_rounded_id};

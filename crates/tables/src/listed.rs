@@ -3,11 +3,12 @@
 use std::cell::LazyCell;
 
 use interlock_record::IdType;
+use itertools::Itertools as _;
 
 use crate::cause;
-use crate::cell::{clean, identifier_type};
+use crate::cell::clean;
 use crate::dated::{is_currency_sign, undated};
-use crate::header::{Column, Found, Header, NoHeader, anchored};
+use crate::header::{Column, Found, Header, NoHeader, anchored, column_named};
 use crate::layout::{OpenObstacle, Options};
 use crate::source::Record;
 use crate::title::{Title, folded, stacked};
@@ -65,11 +66,7 @@ fn symbols(title: &str) -> String {
 }
 
 fn only(keys: &[String], key: &str) -> Option<usize> {
-    let first = keys.iter().position(|it| it == key)?;
-    keys[first + 1..]
-        .iter()
-        .all(|it| it != key)
-        .then_some(first)
+    keys.iter().positions(|it| it == key).exactly_one().ok()
 }
 
 /// The row, or pair of rows, that has the most of the listed titles.
@@ -81,17 +78,13 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
         let titles: Vec<Title> = record.cells.iter().map(Title::new).collect();
         let pair = above.map(|(line, upper)| (line, stacked(&upper, &titles)));
         for (first, titles) in [(record.line, titles.clone())].into_iter().chain(pair) {
-            let found = header((first, record.line), titles, columns, options);
+            let found = header((first, record.line), &titles, columns, options);
             if found.known() > 0 && found.named_by.len() > best.named_by.len() {
                 best = found;
             }
         }
 
-        let has_data = record
-            .cells
-            .iter()
-            .any(|it| identifier_type(&clean(it)).is_some());
-        if has_data && best.known() > 0 {
+        if record.has_identifier() && best.known() > 0 {
             break;
         }
         above = Some((record.line, titles));
@@ -108,12 +101,7 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     let message = match repeated {
         Some((column, places)) => {
             let names: Vec<_> = places.iter().map(|it| best.name(*it)).collect();
-            cause!(
-                DuplicateColumn,
-                name = format!("{:?}", column.name),
-                titles = format!("{names:?}"),
-                letters = None::<&str>
-            )
+            column.duplicated(&names, None)
         }
         None if known > 0 => return Ok(best),
         None => cause!(NoMappedHeader),
@@ -126,13 +114,8 @@ pub(crate) fn find(head: &[Record], columns: &[Column], options: &Options) -> Fo
     })
 }
 
-fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &Options) -> Header {
-    let (titles, groups) = titles.into_iter().map(|it| (it.text, it.group)).unzip();
-    let mut header = Header {
-        titles,
-        groups,
-        ..Header::default()
-    };
+fn header(lines: (u64, u64), titles: &[Title], columns: &[Column], options: &Options) -> Header {
+    let mut header = Header::new(lines, titles);
 
     let names = options
         .titles
@@ -158,7 +141,7 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
             header.ignored.push(place);
             continue;
         };
-        if let Some(column) = columns.iter().position(|it| it.name == name) {
+        if let Some(column) = column_named(columns, name) {
             places[column].push(place);
         }
         let mut checks = options.checks.iter().flat_map(|it| it.names);
@@ -167,21 +150,7 @@ fn header(lines: (u64, u64), titles: Vec<Title>, columns: &[Column], options: &O
             .extend(checks.find(|it| *it == name).map(|it| (place, *it)));
     }
 
-    let Header {
-        titles,
-        groups,
-        named_by,
-        ignored,
-        checks,
-        ..
-    } = header;
-    Header {
-        groups,
-        checks,
-        ignored,
-        named_by,
-        ..Header::new(lines, titles, places, columns)
-    }
+    header.with_places(places, columns)
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@ use std::ops::Range;
 use interlock_record::characters::{ascii_form, is_invisible};
 use interlock_record::{Country, IdType, normalise, normalise_in};
 
-use crate::moment::{UtcOffset, moment};
+use crate::digits::{digit_count, has_digit};
+use crate::moment::is_moment;
 
 /// The fewest digits of a number that may be an identifier.
 const MIN_DIGITS: usize = 7;
@@ -51,7 +52,7 @@ fn codes(text: &str) -> Vec<Range<usize>> {
     for word in text.split(|it: char| !it.is_ascii_alphanumeric()) {
         let end = start + word.len();
         let is_hex = word.len() > 1 && word.bytes().all(|it| it.is_ascii_hexdigit());
-        if is_hex || word.bytes().any(|it| it.is_ascii_digit()) {
+        if is_hex || has_digit(word) {
             let is_joint = |gap: &str| {
                 matches!(gap, "," | ":" | "." | "_" | "/")
                     || gap.trim_matches([' ', '-']).is_empty()
@@ -77,14 +78,12 @@ fn follows_country(text: &str, code: &Range<usize>) -> bool {
 }
 
 fn may_identify(code: &str) -> bool {
-    let count = |text: &str, is: fn(&u8) -> bool| text.bytes().filter(is).count();
-    let digits = count(code, u8::is_ascii_digit);
-    let length = count(code, u8::is_ascii_alphanumeric);
+    let digits = digit_count(code);
+    let length = code.bytes().filter(u8::is_ascii_alphanumeric).count();
     let is_passport = length == code.len() && length >= MIN_DIGITS && digits >= 5;
-    let is_date = (code.starts_with("20") || code.contains(['-', '/']))
-        && moment(code, UtcOffset::default()).is_ok();
+    let is_date = (code.starts_with("20") || code.contains(['-', '/'])) && is_moment(code);
     let is_amount = code.rsplit_once('.').is_some_and(|(whole, cents)| {
-        cents.len() == 2 && digits == length && count(whole, u8::is_ascii_digit) <= MIN_DIGITS
+        cents.len() == 2 && digits == length && digit_count(whole) <= MIN_DIGITS
     });
     let is_pan = |word| normalise_in(Country::INDIA, IdType::IdNumber, word, 1).is_ok();
     let has_pan = code

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use interlock_record::IdType;
 
 use interlock_i18n::{Message, msg};
+use itertools::Itertools as _;
 
-use crate::cell::{clean, column_letters, identifier_type, is_blank};
-use crate::header::{Column, Found, Header, NoHeader};
+use crate::cell::{clean, column_letters};
+use crate::digits::digit_count;
+use crate::header::{Column, Found, Header, NoHeader, column_named};
 use crate::identifiers::{DOCUMENT_TYPE_COLUMN, bare_title, is_vague};
 use crate::layout::{Checks, OpenObstacle, Options};
 use crate::names::{Purpose, places_named};
@@ -44,7 +46,7 @@ impl<'a> Matcher<'a> {
         // A header further down is recognised by the listed titles too.
         if options.lists_all_titles {
             for (title, name) in &options.titles {
-                let column = columns.iter().position(|it| it.name == name);
+                let column = column_named(columns, name);
                 let key = Some(folded(title)).filter(|it| !it.is_empty());
                 known.extend(key.map(|key| (key, column.map(|it| (it, 0)).into_iter().collect())));
             }
@@ -67,10 +69,7 @@ impl<'a> Matcher<'a> {
         let mut best_width = 0;
         let mut above: Option<(u64, Vec<Title>)> = None;
         for record in head {
-            let holds_data = record
-                .cells
-                .iter()
-                .any(|cell| identifier_type(&clean(cell)).is_some());
+            let holds_data = record.has_identifier();
             if holds_data && best.is_ok() {
                 break;
             }
@@ -88,7 +87,7 @@ impl<'a> Matcher<'a> {
                 found = pair;
             }
 
-            let width = record.cells.iter().filter(|cell| !is_blank(cell)).count();
+            let width = record.width();
             let is_as_good = score(&found) == score(&best) && score(&best).0 > 0;
             let wins_tie = replaces_above || (best_width == 1 && width > 1 && is_titles);
             if score(&found) > score(&best) || (is_as_good && wins_tie) {
@@ -166,8 +165,7 @@ impl<'a> Matcher<'a> {
         let ignored = self.ignored(titles);
         for (place, title) in titles.iter().enumerate() {
             let names = || assigned.iter().filter(|it| it.0 == place).map(|it| it.1);
-            let chosen =
-                names().filter_map(|name| self.columns.iter().position(|it| it.name == name));
+            let chosen = names().filter_map(|name| column_named(self.columns, name));
             let mut named: Vec<_> = chosen.map(|column| (column, (0, 0))).collect();
             if names().next().is_none() && !ignored.contains(&place) {
                 named = self.named(title);
@@ -188,11 +186,7 @@ impl<'a> Matcher<'a> {
             places.sort_unstable();
             places.dedup();
         }
-        if let Some(column) = self
-            .columns
-            .iter()
-            .position(|it| it.name == DOCUMENT_TYPE_COLUMN.name)
-        {
+        if let Some(column) = column_named(self.columns, DOCUMENT_TYPE_COLUMN.name) {
             let best = self.document_type(titles, &candidates);
             candidates[column].retain(|(_, place)| Some(*place) == best);
         }
@@ -323,12 +317,8 @@ impl<'a> Matcher<'a> {
                 let letters = read
                     .iter()
                     .map(|place| Message::verbatim(column_letters(*place)));
-                let message = cause!(
-                    DuplicateColumn,
-                    name = format!("{:?}", column.name),
-                    titles = format!("{texts:?}"),
-                    letters = Message::list(letters, msg!(separator_and))
-                );
+                let letters = Message::list(letters, msg!(separator_and));
+                let message = column.duplicated(&texts, letters.as_ref());
                 return Err(no(message, Some(OpenObstacle::RivalTitles(column.name))));
             }
 
@@ -354,27 +344,22 @@ impl<'a> Matcher<'a> {
             return Err(no(message, Some(OpenObstacle::MisspeltTitle(title))));
         }
 
-        outranked.retain(|place, _| !places.iter().flatten().any(|read| read == place));
-        let texts = titles.iter().map(|title| title.text.clone()).collect();
-        let header = Header {
+        outranked.retain(|place, _| !places.iter().flatten().contains(place));
+        let mut header = Header {
             outranked,
-            groups: titles.iter().map(|title| title.group.clone()).collect(),
             ignored: self.ignored(titles),
             named_by: self.named_by(titles),
             owners: (0..titles.len())
                 .map(|place| owner(titles, place))
                 .collect(),
-            ..Header::new(lines, texts, places, self.columns)
+            ..Header::new(lines, titles).with_places(places, self.columns)
         };
-        let header = Header {
-            checks: self.checks(titles, &header),
-            ..header
-        };
-        let others = header
+        header.checks = self.checks(titles, &header);
+        header.others = header
             .unread_places()
             .filter(|it| !header.ignored.contains(it))
             .collect();
-        Ok(Header { others, ..header })
+        Ok(header)
     }
 
     /// What a header lacks.
@@ -386,10 +371,9 @@ impl<'a> Matcher<'a> {
                 .filter(|(column, _)| column.is_required)
         };
         if let Some((column, _)) = required().find(|(_, places)| places.is_empty()) {
-            let names: Vec<&str> = required().map(|(column, _)| column.name).collect();
             return Some(cause!(
                 MissingTitle,
-                names = names.join(", "),
+                names = required().map(|(column, _)| column.name).join(", "),
                 name = format!("{:?}", column.name),
                 synonym = chinese_title(column)
             ));
@@ -397,15 +381,15 @@ impl<'a> Matcher<'a> {
 
         // Where no column is required, any row would do.
         places.iter().all(Vec::is_empty).then(|| {
-            let examples = self
-                .columns
-                .iter()
-                .take(4)
-                .map(|column| match chinese_title(column) {
-                    Some(title) => format!("{} ({title})", column.name),
-                    None => column.name.to_owned(),
-                });
-            cause!(NoHeader, examples = examples.collect::<Vec<_>>().join(", "))
+            let mut examples =
+                self.columns
+                    .iter()
+                    .take(4)
+                    .map(|column| match chinese_title(column) {
+                        Some(title) => format!("{} ({title})", column.name),
+                        None => column.name.to_owned(),
+                    });
+            cause!(NoHeader, examples = examples.join(", "))
         })
     }
 
@@ -425,7 +409,7 @@ impl<'a> Matcher<'a> {
             };
             let (_, title) = titles.iter().enumerate().find(|(place, title)| {
                 strsim::damerau_levenshtein(title.whole(), &own) <= most_typos
-                    && !places.iter().flatten().any(|read| read == place)
+                    && !places.iter().flatten().contains(place)
                     && self.named(title).is_empty()
                     && !self.ignored(titles).contains(place)
                     && self.assigned(titles).iter().all(|it| it.0 != *place)
@@ -465,7 +449,7 @@ pub(crate) fn score(found: &Found) -> (usize, bool) {
 /// Whether a row could consist of titles: it has no numbers, dates or labelled values.
 pub(crate) fn is_titles(record: &Record) -> bool {
     record.cells.iter().map(clean).all(|cell| {
-        let digits = cell.bytes().filter(u8::is_ascii_digit).count();
+        let digits = digit_count(&cell);
         !cell.trim_end_matches(':').contains(':')
             && digits < 4
             && (digits == 0 || digits < cell.len())

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use interlock_rules::text::FileError;
+use itertools::Itertools as _;
 
 use crate::{Cause, cause};
 
@@ -23,9 +24,7 @@ impl std::error::Error for FileErrors {}
 impl fmt::Display for FileErrors {
     /// One line each.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, error) in self.listed.iter().enumerate() {
-            write!(f, "{}{error}", if index == 0 { "" } else { "\n" })?;
-        }
+        f.write_str(&self.listed.iter().join("\n"))?;
         match self.more {
             0 => Ok(()),
             more => write!(f, "\n{more} more lines of this file are wrong"),

@@ -2,7 +2,6 @@
 
 mod patterns;
 
-use std::fmt;
 use std::str::FromStr;
 
 use interlock_record::Time;
@@ -10,6 +9,7 @@ use jiff::SignedDuration;
 use jiff::civil::{self, DateTime};
 
 use crate::Zone;
+use crate::digits::{is_digits, is_digits_or};
 
 /// The English names of the months, which spreadsheets read as dates.
 pub const MONTH_NAMES: [&str; 12] = [
@@ -98,6 +98,18 @@ pub fn moment(text: &str, zone: impl Into<Zone>) -> Result<Moment, MomentError> 
     })
 }
 
+/// Whether [`moment`] reads a text.
+pub fn is_moment(text: &str) -> bool {
+    moment(text, UtcOffset::default()).is_ok()
+}
+
+/// The same in a column whose field is not known. There, a small number is more likely an amount than a
+/// spreadsheet's number of days.
+pub fn looks_like_date(text: &str) -> bool {
+    let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
+    !is_amount && is_moment(text)
+}
+
 /// Reads a month as its first instant in UTC: 2005-04, 2005/4, 2005年4月, 200504, its first day, or
 /// as a spreadsheet abbreviates it (Apr-05, April 2005).
 pub fn month(text: &str) -> Option<Time> {
@@ -126,18 +138,18 @@ pub fn is_no_date(text: &str) -> bool {
     const DAY_MICROS: i64 = 86_400_000_000;
     /// Up to 1905-01-01 and from 2999-01-01, in days since 1970.
     const REAL_DAYS: std::ops::Range<i64> = -23_741..375_835;
-    const NO_DAYS: [&str; 6] = [
+    const NO_DAYS: [&str; 7] = [
         "0000",
         "1900-01-00",
         "1900/1/0",
         "1900年1月0日",
         "1/0/1900",
         "0001-01-01",
+        "9999-12-31",
     ];
     let is_zero = text.contains('0') && text.bytes().all(|byte| b"0-/.: ".contains(&byte));
     is_zero
         || NO_DAYS.iter().any(|day| text.starts_with(day))
-        || text.starts_with("9999-12-31")
         || moment(text, UtcOffset::default()).is_ok_and(|Moment { at, .. }| {
             let day = at.micros().div_euclid(DAY_MICROS);
             (-1..=0).contains(&day) || !REAL_DAYS.contains(&day)
@@ -149,9 +161,7 @@ fn serial(text: &str) -> Option<DateTime> {
     if text.split_once('.').map_or(text, |(days, _)| days).len() != 5 {
         return None;
     }
-    let is_number = text
-        .bytes()
-        .all(|byte| byte.is_ascii_digit() || byte == b'.');
+    let is_number = is_digits_or(text, ".");
     let days: f64 = text
         .parse()
         .ok()
@@ -186,8 +196,7 @@ impl FromStr for UtcOffset {
                 (None, _) => (rest, "0"),
             };
             let number = |digits: &str, most: i16| {
-                let fits = (1..=2).contains(&digits.len())
-                    && digits.bytes().all(|byte| byte.is_ascii_digit());
+                let fits = (1..=2).contains(&digits.len()) && is_digits(digits);
                 digits
                     .parse::<i16>()
                     .ok()
@@ -198,19 +207,6 @@ impl FromStr for UtcOffset {
             ))
         };
         parts().ok_or_else(|| format!("expected an offset from UTC like +08:00, got {text:?}"))
-    }
-}
-
-impl fmt::Display for UtcOffset {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self(minutes) = self;
-        let sign = if *minutes < 0 { '-' } else { '+' };
-        write!(
-            f,
-            "{sign}{:02}:{:02}",
-            minutes.abs() / 60,
-            minutes.abs() % 60
-        )
     }
 }
 

@@ -1,5 +1,7 @@
 //! Finds the columns and sheets that a user has named, also in next month's file.
 
+use itertools::Itertools as _;
+
 use crate::cell::column_letters;
 use crate::dated::{DATE_MARK, undated};
 use crate::header::anchored;
@@ -61,14 +63,9 @@ pub(crate) fn places_named(titles: &[Title], name: &str, purpose: Purpose) -> Ve
 
 /// The sheet with this name, or else the only one whose name differs from it in a date.
 pub(crate) fn sheet_named<'a>(sheets: &[&'a str], name: &str) -> Option<&'a str> {
-    let mut alike = sheets
+    let alike = sheets
         .iter()
         .filter(|sheet| undated(sheet) == undated(name));
-    let first = alike.next();
-    let only = if alike.next().is_none() { first } else { None };
-    sheets
-        .iter()
-        .find(|sheet| **sheet == name)
-        .or(only)
-        .copied()
+    let same = sheets.iter().find(|sheet| **sheet == name);
+    same.or(alike.exactly_one().ok()).copied()
 }

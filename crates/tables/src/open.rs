@@ -2,16 +2,17 @@
 
 use interlock_record::Country;
 
-use crate::cell::{clean, identifier_type, is_blank, is_placeholder, whole_number};
+use crate::cell::{clean, is_blank, is_placeholder, whole_number};
 use crate::country::resembles;
-use crate::header::{Header, NoHeader};
+use crate::digits::has_digit;
+use crate::header::{Found, Header, NoHeader};
 use crate::identifiers::identifier_columns;
 use crate::layout::{OpenError, OpenObstacle, Options, Remedy, encoding_note};
-use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::limits::MAX_COLUMNS;
 use crate::matcher::{Matcher, score};
-use crate::moment::{UtcOffset, moment};
+use crate::moment::is_moment;
 use crate::names::sheet_named;
-use crate::source::{Record, read_failed};
+use crate::source::Record;
 use crate::text::{Dialect, Lines};
 use crate::workbook::Sheet;
 use crate::{Detail, cause};
@@ -66,7 +67,7 @@ impl Opener<'_, '_> {
         let mut head = |separator| {
             lines
                 .head(separator)
-                .map_err(|error| OpenError::new(self.file, 1, read_failed(&error)))
+                .map_err(|error| OpenError::new(self.file, 1, error.into()))
         };
 
         let mut best = self.matcher.find(&[]);
@@ -145,7 +146,10 @@ impl Opener<'_, '_> {
         if self.matcher.options.has_decimal_comma {
             sheets.iter_mut().for_each(Sheet::use_decimal_commas);
         }
-        let found: Vec<_> = sheets.iter().map(|sheet| self.header(sheet)).collect();
+        let found: Vec<_> = sheets
+            .iter()
+            .map(|sheet| self.matcher.find(sheet.head()))
+            .collect();
         let chosen: Vec<usize> = if wanted.is_empty() {
             vec![self.choose(&sheets, &found)?]
         } else {
@@ -228,17 +232,8 @@ impl Opener<'_, '_> {
         Ok(parts.collect())
     }
 
-    fn header(&self, sheet: &Sheet) -> Result<Header, NoHeader> {
-        self.matcher
-            .find(&sheet.rows[..sheet.rows.len().min(MAX_HEAD_ROWS)])
-    }
-
     /// The one visible sheet that has the table.
-    fn choose(
-        &self,
-        sheets: &[Sheet],
-        found: &[Result<Header, NoHeader>],
-    ) -> Result<usize, OpenError> {
+    fn choose(&self, sheets: &[Sheet], found: &[Found]) -> Result<usize, OpenError> {
         let has_rows = |index: usize| {
             let last = sheets[index].rows.last().map(|row| row.line);
             found[index]
@@ -283,10 +278,7 @@ impl Opener<'_, '_> {
             return false;
         }
 
-        let lines: Vec<_> = head
-            .iter()
-            .map(|row| clean(row.cells.get(0).unwrap_or_default()))
-            .collect();
+        let lines: Vec<_> = head.iter().map(|row| clean(row.cell(0))).collect();
         let Some((first, rest)) = lines.split_first() else {
             return true;
         };
@@ -301,7 +293,6 @@ impl Opener<'_, '_> {
             line.contains([',', ';', '\t']) && !is_model && whole_number(line).is_none()
         };
         // Titles have no digits. Identifiers do, unless all of a list are names.
-        let has_digit = |line: &str| line.contains(|letter: char| letter.is_ascii_digit());
         let is_word = first
             .bytes()
             .all(|byte| byte.is_ascii_alphabetic() || b"_ ".contains(&byte))
@@ -334,16 +325,14 @@ impl Opener<'_, '_> {
             Some(name) => cause.with(Detail::Sheet(format!("{name:?}").into())),
             None => *cause,
         };
-        let error = OpenError::new(self.file, line, cause);
         OpenError {
             obstacle,
-            ..error.with(Remedy::MapColumn)
+            ..OpenError::new(self.file, line, cause).with(Remedy::MapColumn)
         }
     }
 
     fn nothing(&self) -> OpenError {
-        let cause = cause!(NoTable);
-        OpenError::new(self.file, 1, cause)
+        OpenError::new(self.file, 1, cause!(NoTable))
     }
 }
 
@@ -356,7 +345,7 @@ fn may_hold_rows(sheet: &Sheet, table: &Header, country: Country) -> bool {
     let is_code = |cell: &str| {
         let cell = clean(cell);
         let is_number = cell.parse::<f64>().is_ok_and(|number| number.abs() < 1e9);
-        let is_date = moment(&cell, UtcOffset::default()).is_ok();
+        let is_date = is_moment(&cell);
         cell.is_ascii()
             && cell.len() >= 3
             && cell.contains(|it: char| it.is_ascii_digit() || it == '-')
@@ -369,9 +358,7 @@ fn may_hold_rows(sheet: &Sheet, table: &Header, country: Country) -> bool {
         identifiers => identifiers.iter().map(|(_, place)| *place).collect(),
     };
     sheet.rows.iter().any(|row| {
-        row.cells
-            .iter()
-            .any(|cell| identifier_type(&clean(cell)).is_some())
+        row.has_identifier()
             || places.iter().any(|place| {
                 row.cells
                     .get(*place)

@@ -2,10 +2,12 @@
 
 use std::io::{Read, Seek};
 
+use itertools::Itertools as _;
+
 use crate::cell::{clean, is_blank};
 use crate::header::{Column, Header, anchored};
 use crate::layout::{OpenError, Options};
-use crate::limits::{MAX_COLUMNS, MAX_HEAD_ROWS};
+use crate::limits::MAX_COLUMNS;
 use crate::mask::mask_identifiers;
 use crate::matcher::{Matcher, is_titles, score};
 use crate::open::{SEPARATORS, Shape};
@@ -68,15 +70,14 @@ impl<'a> Outline<'a> {
                     .filter_map(|it| lines.head(Some(*it)).ok());
                 let best = heads
                     .filter(|head| head.iter().all(|row| row.cells.len() <= MAX_COLUMNS))
-                    .max_by_key(|head| (score(&matcher.find(head)), widest(head).map(width)));
+                    .max_by_key(|head| {
+                        (score(&matcher.find(head)), widest(head).map(Record::width))
+                    });
                 vec![sheet(None, &best.unwrap_or_default(), &matcher)]
             }
             Content::Workbook(_, sheets) => {
                 let filled = sheets.iter().filter(|it| !it.rows.is_empty());
-                let outline = filled.map(|it| {
-                    let head = &it.rows[..it.rows.len().min(MAX_HEAD_ROWS)];
-                    sheet(Some(it.name.clone()), head, &matcher)
-                });
+                let outline = filled.map(|it| sheet(Some(it.name.clone()), it.head(), &matcher));
                 outline.collect()
             }
         };
@@ -103,13 +104,13 @@ fn sheet(name: Option<String>, head: &[Record], matcher: &Matcher<'_>) -> SheetO
     });
     let read = header.read_as(matcher.columns);
     let column = |place| {
-        let mut samples = Vec::new();
-        for row in head.iter().filter(|row| row.line > header.lines.1) {
-            let value = clean(row.cells.get(place).unwrap_or_default()).into_owned();
-            if samples.len() < MAX_SAMPLES && !value.is_empty() && !samples.contains(&value) {
-                samples.push(value);
-            }
-        }
+        let rows = head.iter().filter(|row| row.line > header.lines.1);
+        let values = rows.map(|row| clean(row.cell(place)).into_owned());
+        let samples: Vec<_> = values
+            .filter(|it| !it.is_empty())
+            .unique()
+            .take(MAX_SAMPLES)
+            .collect();
         let read_as = read.iter().find(|it| it.0 == place).map(|it| it.1);
         let is_empty = header.titles[place].is_empty() && samples.is_empty();
         (!is_empty).then(|| ColumnOutline {
@@ -137,10 +138,8 @@ fn draft(row: &Record, matcher: &Matcher<'_>) -> Header {
             .collect()
     });
     Header {
-        lines: (row.line, row.line),
         places: places.collect(),
-        titles: titles.into_iter().map(|title| title.text).collect(),
-        ..Header::default()
+        ..Header::new((row.line, row.line), &titles)
     }
 }
 
@@ -153,9 +152,5 @@ fn widest(head: &[Record]) -> Option<&Record> {
     head.iter()
         .rev()
         .filter(|row| is_titles(row) || row.cells.iter().all(is_word))
-        .max_by_key(|row| width(row))
-}
-
-fn width(row: &Record) -> usize {
-    row.cells.iter().filter(|cell| !is_blank(cell)).count()
+        .max_by_key(|row| row.width())
 }

@@ -123,24 +123,25 @@ fn neighbour(titles: &[Title], place: usize) -> Option<&Title> {
             continue;
         }
 
+        let column_type = title::identifier(text);
         let is_theirs = if has_word(text, "关系 relation") {
             true
         } else if has_word(text, STAFF) {
             // Lists name the phones of staff, but not their documents.
-            is_phone && !has_document && title::identifier(text).is_none()
+            is_phone && !has_document && column_type.is_none()
         } else if has_word(text, ORGANISATIONS) {
             let may_be_landline = is_phone && !has_word(&own.own, "手机 mobile");
-            may_be_landline && !has_document && title::identifier(text).is_none()
+            may_be_landline && !has_document && column_type.is_none()
         } else if names_other(text) {
             // Somebody whose phone has its own title does not have a second one without.
             !has_word(text, "方式 类型 金 额 物 合同 type amount")
-                && title::identifier(text).is_none_or(|it| Some(it) != id_type)
+                && column_type.is_none_or(|it| Some(it) != id_type)
         } else if has_word(text, BORROWERS) {
             false
         } else if is_second_name(titles, left) {
             true
-        } else if title::identifier(text).is_some() || has_word(text, ATTRIBUTES) {
-            has_document |= title::identifier(text).is_some_and(IdType::is_document);
+        } else if column_type.is_some() || has_word(text, ATTRIBUTES) {
+            has_document |= column_type.is_some_and(IdType::is_document);
             continue;
         } else {
             text.trim_end_matches("姓名")

@@ -4,6 +4,7 @@ use interlock_record::{
     Country, IdType, IdentifierError, NEWEST_RULES, NumberFault, has_card_check_digit, normalise_in,
 };
 
+use crate::digits::is_digits;
 use crate::{Cause, cause};
 
 /// How many digits survive in a program that keeps numbers as doubles.
@@ -13,7 +14,7 @@ pub(crate) const EXACT_DIGITS: usize = 15;
 pub fn ends_in_zeros(number: &str) -> bool {
     let number = number.strip_suffix(".0").unwrap_or(number);
     number.len() > EXACT_DIGITS
-        && number.bytes().all(|byte| byte.is_ascii_digit())
+        && is_digits(number)
         && number.bytes().skip(EXACT_DIGITS).all(|byte| byte == b'0')
 }
 

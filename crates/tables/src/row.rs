@@ -1,6 +1,5 @@
 //! The cells of one row.
 
-use csv::StringRecord;
 use interlock_record::{Country, IdType, find_identifier};
 
 use crate::Zone;
@@ -9,6 +8,7 @@ use crate::decode::Guess;
 use crate::header::{Column, Header};
 use crate::limits::MAX_CELL_BYTES;
 use crate::moment::{Moment, SERIALS, is_no_date, moment};
+use crate::source::Record;
 use crate::workbook::Formatted;
 use crate::{Cause, cause};
 
@@ -19,8 +19,6 @@ pub struct Row<'a> {
     pub line: u64,
     /// Its sheet; a text file has none.
     pub sheet: Option<&'a str>,
-    /// The heading of its section, if it has one.
-    pub heading: Option<&'a str>,
     /// As [`Options::country`](crate::Options::country).
     pub country: Country,
     /// What its document type stands for, if the caller knows the file's codes.
@@ -29,9 +27,7 @@ pub struct Row<'a> {
     pub has_bvn: bool,
     /// The encoding of a text file.
     pub(crate) guess: Option<Guess>,
-    pub(crate) record: &'a StringRecord,
-    pub(crate) formatted: &'a [(usize, Formatted)],
-    pub(crate) has_1904_dates: bool,
+    pub(crate) record: &'a Record,
     pub(crate) header: &'a Header,
     pub(crate) columns: &'a [Column],
 }
@@ -51,7 +47,7 @@ impl<'a> Row<'a> {
     pub fn spare_cells(&self) -> impl Iterator<Item = &str> {
         self.header
             .unread_places()
-            .filter_map(|place| self.record.get(place))
+            .filter_map(|place| self.record.cells.get(place))
     }
 
     /// As [`Self::text`], by the column's place.
@@ -59,7 +55,7 @@ impl<'a> Row<'a> {
     /// # Errors
     /// As [`Self::text`].
     pub fn text_at(&self, place: usize) -> Result<Option<String>, Cause> {
-        let text = clean(self.record.get(place).unwrap_or_default());
+        let text = clean(self.cell(place));
         let refused = |cause: Cause| Err(cause.under(self.header.name(place)));
         if text.len() > MAX_CELL_BYTES {
             return refused(cause!(TooLong, most = MAX_CELL_BYTES, length = text.len()));
@@ -78,7 +74,7 @@ impl<'a> Row<'a> {
 
     /// How a workbook's number format shows the number at this place differently, if it does.
     pub fn formatted_at(&self, place: usize) -> Option<&'a Formatted> {
-        let found = self.formatted.iter().find(|it| it.0 == place);
+        let found = self.record.formatted.iter().find(|it| it.0 == place);
         found.map(|it| &it.1)
     }
 
@@ -86,7 +82,7 @@ impl<'a> Row<'a> {
     pub fn in_usual_calendar(&self, text: String) -> String {
         const DAYS_TO_1904: f64 = 1_462.0;
         match text.parse::<f64>() {
-            Ok(days) if self.has_1904_dates && SERIALS.contains(&days) => {
+            Ok(days) if self.record.has_1904_dates && SERIALS.contains(&days) => {
                 (days + DAYS_TO_1904).to_string()
             }
             _ => text,
@@ -99,12 +95,11 @@ impl<'a> Row<'a> {
     /// Also when another guess of the file's encoding would give another key.
     pub fn key_at(&self, place: usize) -> Result<Option<String>, Cause> {
         let text = self.text_at(place)?;
-        let cell = self.record.get(place).unwrap_or_default();
+        let cell = self.cell(place);
         if let (Some(key), Some(guess)) = (&text, self.guess)
             && !(key.is_ascii() || is_placeholder(key) || guess.is_sure_of(cell))
         {
-            let encoding = guess.encoding.name();
-            return Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)));
+            return Err(self.guessed_encoding(guess, place));
         }
         Ok(text)
     }
@@ -114,14 +109,17 @@ impl<'a> Row<'a> {
     /// # Errors
     /// When a wrong guess of the file's encoding may have garbled its words.
     pub fn prose_at(&self, place: usize) -> Result<String, Cause> {
-        let text = clean(self.record.get(place).unwrap_or_default());
+        let text = clean(self.cell(place));
         match self.guess {
             Some(guess) if guess.is_doubtful() && !text.is_ascii() => {
-                let encoding = guess.encoding.name();
-                Err(cause!(GuessedEncoding, encoding).under(self.header.name(place)))
+                Err(self.guessed_encoding(guess, place))
             }
             _ => Ok(text.into_owned()),
         }
+    }
+
+    fn guessed_encoding(&self, guess: Guess, place: usize) -> Cause {
+        cause!(GuessedEncoding, encoding = guess.encoding.name()).under(self.header.name(place))
     }
 
     /// As [`Self::value`], for a key.
@@ -140,9 +138,7 @@ impl<'a> Row<'a> {
     /// # Errors
     /// As [`Self::text`].
     pub fn value(&self, column: usize) -> Result<Option<String>, Cause> {
-        self.header
-            .place(column)
-            .map_or(Ok(None), |place| self.value_at(place))
+        Ok(self.text(column)?.filter(|text| !is_placeholder(text)))
     }
 
     pub(crate) fn value_at(&self, place: usize) -> Result<Option<String>, Cause> {
@@ -179,22 +175,14 @@ impl<'a> Row<'a> {
             })
     }
 
-    /// Whether the table has this column.
-    pub fn has(&self, column: usize) -> bool {
-        self.header.place(column).is_some()
-    }
-
-    /// A column's title in the file.
-    pub fn title(&self, column: usize) -> Option<&'a str> {
-        self.header
-            .titles
-            .get(self.header.place(column)?)
-            .map(String::as_str)
+    /// The cell at a place as it is in the file.
+    pub fn cell(&self, place: usize) -> &'a str {
+        self.record.cell(place)
     }
 
     /// All cells as they are in the file.
     pub fn cells(&self) -> impl Iterator<Item = &'a str> + use<'a> {
-        self.record.iter()
+        self.record.cells.iter()
     }
 
     /// The titles of [`Self::cells`]; none on a sheet that is not read.

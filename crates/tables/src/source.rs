@@ -6,6 +6,7 @@ use csv::StringRecord;
 use flate2::read::MultiGzDecoder;
 use zip::ZipArchive;
 
+use crate::cell::{clean, identifier_type, is_blank};
 use crate::decode::Guess;
 use crate::layout::{Format, OpenError, Options};
 use crate::limits::{Limits, MAX_HEAD_ROWS, size};
@@ -13,6 +14,7 @@ use crate::text::Lines;
 use crate::workbook::{self, Formatted, Sheet};
 use crate::{Cause, cause, msg};
 
+const MAGIC_BYTES: u64 = 16;
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// An XLS file begins with this, and so does an XLSX file with a password.
@@ -50,6 +52,25 @@ pub(crate) struct Record {
     pub has_1904_dates: bool,
 }
 
+impl Record {
+    /// The cell at a place, which is empty if the row is shorter.
+    pub(crate) fn cell(&self, place: usize) -> &str {
+        self.cells.get(place).unwrap_or_default()
+    }
+
+    /// How many cells are not blank.
+    pub(crate) fn width(&self) -> usize {
+        self.cells.iter().filter(|cell| !is_blank(cell)).count()
+    }
+
+    /// Whether a whole cell is an identifier, as in a row of data.
+    pub(crate) fn has_identifier(&self) -> bool {
+        self.cells
+            .iter()
+            .any(|cell| identifier_type(&clean(cell)).is_some())
+    }
+}
+
 /// What a file holds.
 pub(crate) enum Content {
     Text(Format, Box<Lines>),
@@ -60,46 +81,28 @@ trait Source: Read + Seek + Send {}
 
 impl<T: Read + Seek + Send> Source for T {}
 
-/// A source that can be read several times, decompressed if it is gzipped.
-struct Input {
-    source: Box<dyn Source>,
-    is_gzip: bool,
+/// A source from its beginning, decompressed if it is gzipped.
+fn restart<'a>(mut source: impl Source + 'a) -> io::Result<Box<dyn Read + Send + 'a>> {
+    source.rewind()?;
+    let is_gzip = first(&mut source, MAGIC_BYTES)?.starts_with(GZIP_MAGIC);
+    source.rewind()?;
+
+    Ok(if is_gzip {
+        Box::new(MultiGzDecoder::new(source))
+    } else {
+        Box::new(source)
+    })
 }
 
-impl Input {
-    fn restart(&mut self) -> io::Result<Box<dyn Read + '_>> {
-        self.source.rewind()?;
-        let source = &mut self.source;
-        Ok(if self.is_gzip {
-            Box::new(MultiGzDecoder::new(source))
-        } else {
-            Box::new(source)
-        })
-    }
+fn first(source: impl Read, bytes: u64) -> io::Result<Vec<u8>> {
+    let mut first = Vec::new();
+    source.take(bytes).read_to_end(&mut first)?;
+    Ok(first)
+}
 
-    fn into_stream(self) -> io::Result<Box<dyn Read + Send>> {
-        let Self {
-            mut source,
-            is_gzip,
-        } = self;
-        source.rewind()?;
-        Ok(if is_gzip {
-            Box::new(MultiGzDecoder::new(source))
-        } else {
-            Box::new(source)
-        })
-    }
-
-    /// The size after decompression, counted no further than just beyond `limit`.
-    fn measure(&mut self, limit: u64) -> io::Result<u64> {
-        io::copy(&mut self.restart()?.take(limit + 1), &mut io::sink())
-    }
-
-    fn first(&mut self, bytes: u64) -> io::Result<Vec<u8>> {
-        let mut first = Vec::new();
-        self.restart()?.take(bytes).read_to_end(&mut first)?;
-        Ok(first)
-    }
+/// The size of a source, counted no further than just beyond `limit`.
+fn measure(source: impl Read, limit: u64) -> io::Result<u64> {
+    io::copy(&mut source.take(limit + 1), &mut io::sink())
 }
 
 /// Counts the rows of a text roughly, so that far too many are refused before any is read.
@@ -129,24 +132,6 @@ impl io::Write for RowCount {
     }
 }
 
-/// Why a file cannot be opened.
-enum Unreadable {
-    Io(io::Error),
-    Other(Cause),
-}
-
-impl From<io::Error> for Unreadable {
-    fn from(error: io::Error) -> Self {
-        Self::Io(error)
-    }
-}
-
-impl From<zip::result::ZipError> for Unreadable {
-    fn from(error: zip::result::ZipError) -> Self {
-        Self::Other(cause!(Damaged, error))
-    }
-}
-
 /// Opens a file; `file` is its name, for messages.
 ///
 /// # Errors
@@ -156,10 +141,7 @@ pub(crate) fn open(
     source: impl Read + Seek + Send + 'static,
     options: &Options,
 ) -> Result<Content, OpenError> {
-    content(Box::new(source), Format::Csv, options).map_err(|unreadable| match unreadable {
-        Unreadable::Io(error) => OpenError::new(file, 1, read_failed(&error)),
-        Unreadable::Other(message) => OpenError::new(file, 1, message),
-    })
+    content(Box::new(source), Format::Csv, options).map_err(|cause| OpenError::new(file, 1, cause))
 }
 
 /// `as_text` is the format if the source is text, and so tells whether it came out of an archive.
@@ -167,21 +149,14 @@ fn content(
     mut source: Box<dyn Source>,
     as_text: Format,
     options: &Options,
-) -> Result<Content, Unreadable> {
-    const MAGIC_BYTES: u64 = 16;
-
+) -> Result<Content, Cause> {
     let limits = options.limits;
     let limit = size(limits.bytes);
     if source.seek(io::SeekFrom::End(0))? > limits.bytes {
-        return Err(Unreadable::Other(cause!(TooLarge, size = limit)));
+        return Err(cause!(TooLarge, size = limit));
     }
 
-    let mut input = Input {
-        source,
-        is_gzip: false,
-    };
-    input.is_gzip = input.first(MAGIC_BYTES)?.starts_with(GZIP_MAGIC);
-    let magic = input.first(MAGIC_BYTES)?;
+    let magic = first(restart(&mut source)?, MAGIC_BYTES)?;
     if let Some((_, name)) = OTHER_MAGICS
         .iter()
         .find(|(other, _)| magic.starts_with(other))
@@ -190,32 +165,35 @@ fn content(
     }
 
     if magic.starts_with(ZIP_MAGIC) || magic.starts_with(COMPOUND_MAGIC) {
-        let size = input.measure(limits.unpacked_bytes)?;
+        let size = measure(restart(&mut source)?, limits.unpacked_bytes)?;
         check_unpacked(size, limits)?;
-        let bytes = input.first(size)?;
+        let bytes = first(restart(&mut source)?, size)?;
         if magic.starts_with(ZIP_MAGIC) {
             return archive(&bytes, as_text, options);
         }
-        let sheets = workbook::read_xls(&bytes, limits).map_err(Unreadable::Other)?;
+        let sheets = workbook::read_xls(&bytes, limits)?;
         return Ok(Content::Workbook(Format::Xls, sheets));
     }
 
     let mut counted = RowCount::default();
-    let size = io::copy(&mut input.restart()?.take(limits.bytes + 1), &mut counted)?;
+    let size = io::copy(
+        &mut restart(&mut source)?.take(limits.bytes + 1),
+        &mut counted,
+    )?;
     if size > limits.bytes {
-        return Err(Unreadable::Other(cause!(TooLargeUnpacked, size = limit)));
+        return Err(cause!(TooLargeUnpacked, size = limit));
     }
-    let guess = Guess::read(BufReader::new(input.restart()?), options.country)?;
+    let guess = Guess::read(BufReader::new(restart(&mut source)?), options.country)?;
     if counted.rows > limits.rows + MAX_HEAD_ROWS as u64 && guess.encoding.is_ascii_compatible() {
-        return Err(Unreadable::Other(cause!(TooManyRows, count = limits.rows)));
+        return Err(cause!(TooManyRows, count = limits.rows));
     }
-    let mut lines = Lines::new(input.into_stream()?, guess, size);
+    let mut lines = Lines::new(restart(source)?, guess, size);
     let beginning = lines.beginning()?;
     // UTF-16 without a byte-order mark has a zero beside the end of its first line.
     let (first, rest) = beginning.split_once('\n').unwrap_or_default();
     if first.ends_with('\0') || rest.starts_with('\0') {
         let encoding = guess.encoding.name();
-        return Err(Unreadable::Other(cause!(NotText, encoding)));
+        return Err(cause!(NotText, encoding));
     }
     match markup(&beginning) {
         Some(name) => Err(other_format(name)),
@@ -224,7 +202,7 @@ fn content(
 }
 
 /// An XLSX workbook, or the one file of a zip archive.
-fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, Unreadable> {
+fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, Cause> {
     let limits = options.limits;
     let mut zip = ZipArchive::new(Cursor::new(bytes))?;
     if let Some((_, name)) = OTHER_ARCHIVES
@@ -247,15 +225,12 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
         if !entry.is_dir() && !name.starts_with("__MACOSX/") && !name.ends_with(".DS_Store") {
             files.push(index);
         }
-        size += io::copy(
-            &mut entry.take(limits.unpacked_bytes + 1 - size),
-            &mut io::sink(),
-        )?;
+        size += measure(entry, limits.unpacked_bytes - size)?;
         check_unpacked(size, limits)?;
     }
 
     if is_workbook {
-        let sheets = workbook::read_xlsx(bytes, limits).map_err(Unreadable::Other)?;
+        let sheets = workbook::read_xlsx(bytes, limits)?;
         return Ok(Content::Workbook(Format::Xlsx, sheets));
     }
     match files[..] {
@@ -264,16 +239,13 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
             zip.by_index(index)?.read_to_end(&mut inner)?;
             content(Box::new(Cursor::new(inner)), Format::ZippedCsv, options)
         }
-        _ => Err(Unreadable::Other(cause!(OtherArchive))),
+        _ => Err(cause!(OtherArchive)),
     }
 }
 
-fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Unreadable> {
+fn check_unpacked(bytes: u64, limits: Limits) -> Result<(), Cause> {
     if bytes > limits.unpacked_bytes {
-        return Err(Unreadable::Other(cause!(
-            TooLargeUnpacked,
-            size = size(limits.unpacked_bytes)
-        )));
+        return Err(cause!(TooLargeUnpacked, size = size(limits.unpacked_bytes)));
     }
     Ok(())
 }
@@ -303,14 +275,8 @@ fn markup(beginning: &str) -> Option<&'static str> {
     }
 }
 
-pub(crate) fn read_failed(error: &io::Error) -> Cause {
-    cause!(Unreadable, error)
-}
-
-fn other_format(name: &str) -> Unreadable {
-    Unreadable::Other(
-        cause!(OtherFormat)
-            .got(name)
-            .advise(msg!(advice_other_format)),
-    )
+fn other_format(name: &str) -> Cause {
+    cause!(OtherFormat)
+        .got(name)
+        .advise(msg!(advice_other_format))
 }

@@ -7,7 +7,7 @@ use interlock_record::{Country, IdType};
 use crate::cell::{clean, is_placeholder};
 use crate::country::resembles;
 use crate::header::Header;
-use crate::moment::{UtcOffset, is_no_date, moment};
+use crate::moment::{is_no_date, looks_like_date};
 use crate::owner::Owner;
 use crate::rounded::RoundedNumbers;
 use crate::source::Record;
@@ -97,11 +97,6 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Whether every row that may be data was read as data.
-    pub fn is_complete(&self) -> bool {
-        self.gaps.is_empty()
-    }
-
     /// The unread columns that could change what a row means.
     pub fn concerns(&self) -> impl Iterator<Item = (&Unread, Concern)> {
         self.unread
@@ -187,17 +182,16 @@ impl Survey {
     }
 
     pub(crate) fn add(&mut self, record: &Record, country: Country) {
-        let cell = |place: usize| record.cells.get(place).unwrap_or_default();
         for (place, numbers) in &mut self.read {
-            numbers.count(record.line, &clean(cell(*place)));
+            numbers.count(record.line, &clean(record.cell(*place)));
         }
         for (place, values) in &mut self.unread {
-            values.add(cell(*place), country);
+            values.add(record.cell(*place), country);
         }
     }
 
     /// The unread columns that have a title or a value.
-    pub(crate) fn unread<'a>(&'a self, header: &'a Header) -> impl Iterator<Item = Unread> + 'a {
+    pub(crate) fn unread(&self, header: &Header) -> impl Iterator<Item = Unread> {
         let shown = self
             .unread
             .iter()
@@ -223,10 +217,7 @@ impl Survey {
     }
 
     /// The first line and the message for each rounded column.
-    pub(crate) fn rounded<'a>(
-        &'a self,
-        header: &'a Header,
-    ) -> impl Iterator<Item = (u64, Cause)> + 'a {
+    pub(crate) fn rounded(&self, header: &Header) -> impl Iterator<Item = (u64, Cause)> {
         self.read.iter().filter_map(|(place, numbers)| {
             let (line, cause) = numbers.found()?;
             Some((line, cause.under(header.name(*place))))
@@ -247,9 +238,7 @@ impl Values {
         self.has_ended |= says_ended(&text);
         if is_sampled {
             self.sampled += 1;
-            // Here such a number is more likely an amount than a spreadsheet's number of days.
-            let is_amount = text.parse::<f64>().is_ok_and(|number| number < 1e5);
-            self.dates += u64::from(!is_amount && moment(&text, UtcOffset::default()).is_ok());
+            self.dates += u64::from(looks_like_date(&text));
             let id_type = resembles(&text, country);
             self.identifiers += u64::from(id_type.is_some());
             self.id_type = self.id_type.or(id_type);

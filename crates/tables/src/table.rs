@@ -4,7 +4,7 @@ use std::io::{Cursor, Read, Seek};
 
 use interlock_rules::text::FileError;
 
-use crate::cell::{clean, is_blank};
+use crate::cell::is_blank;
 use crate::classify::{Outcome, Skip, classify, is_other_header};
 use crate::header::{Column, FileColumn, Header};
 use crate::layout::{HiddenRows, Layout, OpenError, Options, SheetLayout};
@@ -26,9 +26,10 @@ pub struct Table<'a> {
     record: Record,
     /// The line of a different header below the current part's own.
     other_header: Option<u64>,
-    /// The heading of the section that is being read.
-    heading: Option<String>,
-    counts: Counts,
+    /// Only the numbers of rows are filled in.
+    counts: Summary,
+    /// How many of the skipped rows are hidden.
+    hidden_rows: u64,
 }
 
 /// A non-empty row, and what it is.
@@ -38,21 +39,6 @@ pub struct Entry<'a> {
     pub row: Row<'a>,
     /// What it is.
     pub outcome: Outcome,
-}
-
-#[derive(Debug, Default)]
-struct Counts {
-    data: u64,
-    skipped: u64,
-    refused: u64,
-    /// The skipped rows that are hidden.
-    hidden: u64,
-}
-
-impl Counts {
-    const fn all(&self) -> u64 {
-        self.data + self.skipped + self.refused
-    }
 }
 
 impl<'a> Table<'a> {
@@ -135,8 +121,8 @@ impl<'a> Table<'a> {
             current: 0,
             record: Record::default(),
             other_header: None,
-            heading: None,
-            counts: Counts::default(),
+            counts: Summary::default(),
+            hidden_rows: 0,
         })
     }
 
@@ -155,12 +141,7 @@ impl<'a> Table<'a> {
                 });
                 if let Some((other, read)) = rival {
                     let titles = [read, other].map(|place| &header.titles[*place]);
-                    let message = cause!(
-                        DuplicateColumn,
-                        name = format!("{:?}", column.name),
-                        titles = format!("{titles:?}"),
-                        letters = None::<&str>
-                    );
+                    let message = column.duplicated(&titles, None);
                     return Err(TableError::new(file, header.lines.1, message).into());
                 }
             }
@@ -219,9 +200,7 @@ impl<'a> Table<'a> {
                 None => return Ok(None),
                 Some(Outcome::Data) => return Ok(Some(self.row())),
                 Some(Outcome::Refused(message)) => message,
-                Some(Outcome::Skipped(Skip::Hidden)) => {
-                    cause!(Hidden)
-                }
+                Some(Outcome::Skipped(Skip::Hidden)) => cause!(Hidden),
                 Some(Outcome::Skipped(_)) => continue,
             };
             return Err(TableError::new(&self.file, self.record.line, message).into());
@@ -230,7 +209,7 @@ impl<'a> Table<'a> {
 
     /// How much has been read, and how much there is: bytes of a text, or rows of a workbook.
     pub fn progress(&self) -> (u64, u64) {
-        let done = self.counts.all();
+        let done = self.rows_read();
         let mut left = 0;
         for (part, _) in &self.parts {
             match &part.rows {
@@ -243,24 +222,16 @@ impl<'a> Table<'a> {
 
     /// What the rows so far have shown. It covers the file once the last entry has been read.
     pub fn summary(&self) -> Summary {
-        let Counts {
-            data,
-            skipped,
-            refused,
-            hidden,
-        } = self.counts;
-        let mut summary = Summary {
-            data,
-            skipped,
-            refused,
-            ..Summary::default()
-        };
-
-        if refused > 0 {
-            summary.gaps.push(cause!(RefusedRows, count = refused));
+        let mut summary = self.counts.clone();
+        if summary.refused > 0 {
+            summary
+                .gaps
+                .push(cause!(RefusedRows, count = summary.refused));
         }
-        if hidden > 0 {
-            summary.gaps.push(cause!(HiddenRows, count = hidden));
+        if self.hidden_rows > 0 {
+            summary
+                .gaps
+                .push(cause!(HiddenRows, count = self.hidden_rows));
         }
 
         for (part, survey) in &self.parts {
@@ -302,29 +273,24 @@ impl<'a> Table<'a> {
             .map(|(part, _)| &part.header)
     }
 
+    const fn rows_read(&self) -> u64 {
+        self.counts.data + self.counts.skipped + self.counts.refused
+    }
+
     fn row(&self) -> Row<'_> {
-        let (
-            Part {
-                name, header, rows, ..
-            },
-            _,
-        ) = &self.parts[self.current];
-        let Record { line, cells, .. } = &self.record;
+        let (part, _) = &self.parts[self.current];
         Row {
-            line: *line,
-            sheet: name.as_deref(),
-            heading: self.heading.as_deref(),
+            line: self.record.line,
+            sheet: part.name.as_deref(),
             country: self.matcher.options.country,
             document_type: None,
             has_bvn: false,
-            guess: match rows {
+            guess: match &part.rows {
                 Rows::Text(lines, _) => Some(lines.guess),
                 Rows::Sheet(_) => None,
             },
-            record: cells,
-            formatted: &self.record.formatted,
-            has_1904_dates: self.record.has_1904_dates,
-            header,
+            record: &self.record,
+            header: &part.header,
             columns: self.matcher.columns,
         }
     }
@@ -350,11 +316,7 @@ impl<'a> Table<'a> {
             }
             Outcome::Skipped(skip) => {
                 self.counts.skipped += 1;
-                self.counts.hidden += u64::from(skip == Skip::Hidden);
-                if skip == Skip::Heading {
-                    let label = self.record.cells.iter().find(|cell| !is_blank(cell));
-                    self.heading = label.map(|it| clean(it).into_owned());
-                }
+                self.hidden_rows += u64::from(skip == Skip::Hidden);
             }
             Outcome::Refused(_) => self.counts.refused += 1,
         }
@@ -364,13 +326,11 @@ impl<'a> Table<'a> {
     fn next_record(&mut self) -> Result<bool, Cause> {
         while let Some((part, _)) = self.parts.get_mut(self.current) {
             let has_row = match &mut part.rows {
-                Rows::Text(lines, dialect) => lines
-                    .next_row(*dialect, &mut self.record)
-                    .map_err(|error| source::read_failed(&error))?,
+                Rows::Text(lines, dialect) => lines.next_row(*dialect, &mut self.record)?,
                 Rows::Sheet(rows) => rows.next().map(|record| self.record = record).is_some(),
             };
             let most = self.matcher.options.limits.rows;
-            if has_row && self.counts.all() == most {
+            if has_row && self.rows_read() == most {
                 return Err(cause!(TooManyRows, count = most));
             }
             if has_row {
@@ -378,7 +338,6 @@ impl<'a> Table<'a> {
             }
             self.current += 1;
             self.other_header = None;
-            self.heading = None;
         }
         Ok(false)
     }

@@ -5,7 +5,6 @@
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead as _, BufReader, Read};
-use std::string::FromUtf8Error;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -227,8 +226,7 @@ impl Lines {
         }
 
         // Only an overlong line can be cut within a character.
-        let cut = |error: FromUtf8Error| String::from_utf8_lossy(error.as_bytes()).into_owned();
-        Ok(Some(String::from_utf8(line).unwrap_or_else(cut)))
+        Ok(Some(String::from_utf8_lossy_owned(line)))
     }
 }
 

@@ -3,6 +3,7 @@
 use interlock_record::IdType;
 
 use crate::cell::{clean, composed};
+use crate::digits::has_digit;
 use crate::owner::OTHER_PEOPLE;
 use crate::survey::Concern;
 
@@ -164,8 +165,7 @@ impl Title {
         let note = folded(&note);
         let mut readings = vec![folded(&text)];
         // A value such as "imei(861)" is not a title with a note.
-        let is_code = text.bytes().all(|byte| byte.is_ascii_graphic())
-            && note.contains(|it: char| it.is_ascii_digit());
+        let is_code = text.bytes().all(|byte| byte.is_ascii_graphic()) && has_digit(&note);
         if !note.is_empty() && !is_code {
             readings.push(format!("{note}{base}"));
             readings.extend(

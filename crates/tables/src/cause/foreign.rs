@@ -1,7 +1,10 @@
-//! The causes for faults that other modules find: in an identifier, and in a date.
+//! The causes for faults that other modules find: in an identifier, in a date, and in reading a file.
+
+use std::io;
 
 use interlock_i18n::{Message, msg};
 use interlock_record::{IdType, IdentifierError, NumberFault};
+use zip::result::ZipError;
 
 use super::{Cause, Place};
 use crate::{MomentError, cause};
@@ -60,5 +63,17 @@ impl From<&MomentError> for Cause {
             MomentError::Impossible(text) => (cause!(ImpossibleDate), text),
         };
         cause.got(format!("{text:?}"))
+    }
+}
+
+impl From<io::Error> for Cause {
+    fn from(error: io::Error) -> Self {
+        cause!(Unreadable, error)
+    }
+}
+
+impl From<ZipError> for Cause {
+    fn from(error: ZipError) -> Self {
+        cause!(Damaged, error)
     }
 }

@@ -9,6 +9,7 @@ use jiff::civil;
 use jiff::fmt::strtime::BrokenDownTime;
 
 use super::UtcOffset;
+use crate::digits::leading_digits;
 use crate::english_month;
 
 const YEAR_FIRST: [&str; 6] = [
@@ -77,12 +78,12 @@ pub(super) fn normalised(text: &str) -> Cow<'_, str> {
 /// The date that a [`normalised`] text begins with, and the rest. Its month may lack that day.
 pub(super) fn date(text: &str) -> Option<(BrokenDownTime, &str)> {
     let has_time = || ["19", "20", "9999"].iter().any(|it| text.starts_with(it));
-    match digits(text) {
+    match leading_digits(text) {
         0..=2 => year_last(&YEAR_LAST, text),
         4 => YEAR_FIRST
             .iter()
             .find_map(|pattern| prefix(pattern, text))
-            .filter(|(_, rest)| digits(rest) == 0),
+            .filter(|(_, rest)| leading_digits(rest) == 0),
         8 => prefix("%Y%m%d", text),
         14 if has_time() => prefix("%Y%m%d", text),
         _ => None,
@@ -102,7 +103,7 @@ pub(super) fn time(text: &str) -> Option<(civil::Time, Option<UtcOffset>)> {
         return Some((civil::Time::midnight(), None));
     }
 
-    let patterns: &[&str] = if digits(text) == 6 {
+    let patterns: &[&str] = if leading_digits(text) == 6 {
         &COMPACT_TIMES
     } else {
         &TIMES
@@ -126,7 +127,7 @@ fn year_last<'a>(patterns: &[&str], text: &'a str) -> Option<(BrokenDownTime, &'
     let written = written.rsplit(|it: char| !it.is_ascii_digit()).next()?;
     let year: i16 = written.parse().ok()?;
     // "Jan 2026" would otherwise be the 20th of January 26.
-    if date.year() != Some(year) || digits(rest) > 0 {
+    if date.year() != Some(year) || leading_digits(rest) > 0 {
         return None;
     }
 
@@ -143,9 +144,4 @@ fn year_last<'a>(patterns: &[&str], text: &'a str) -> Option<(BrokenDownTime, &'
 fn prefix<'a>(pattern: &str, text: &'a str) -> Option<(BrokenDownTime, &'a str)> {
     let (fields, length) = BrokenDownTime::parse_prefix(pattern, text).ok()?;
     Some((fields, text.get(length..)?))
-}
-
-/// How many digits a text begins with.
-fn digits(text: &str) -> usize {
-    text.bytes().take_while(u8::is_ascii_digit).count()
 }

@@ -119,15 +119,9 @@ fn the_ends_of_calendars_are_no_dates() {
 }
 
 #[test]
-fn offsets_are_read_as_they_are_printed() {
-    for (text, printed) in [
-        ("z", "+00:00"),
-        ("+8", "+08:00"),
-        ("-0330", "-03:30"),
-        ("+05:45", "+05:45"),
-    ] {
-        let offset: UtcOffset = text.parse().expect(text);
-        assert_eq!(offset.to_string(), printed);
+fn offsets_are_read_in_their_usual_forms() {
+    for (text, minutes) in [("z", 0), ("+8", 480), ("-0330", -210), ("+05:45", 345)] {
+        assert_eq!(text.parse(), Ok(UtcOffset(minutes)));
     }
     for text in ["", "8", "+", "+15", "+08:60", "+8:", "+\u{e9}a", "+123"] {
         assert!(text.parse::<UtcOffset>().is_err(), "{text}");

@@ -5,6 +5,7 @@ use std::cmp::Ordering;
 use calamine::Data;
 
 use crate::cell::damage;
+use crate::digits::is_digits;
 
 /// The largest whole numbers that a spreadsheet knows exactly have 15 digits.
 const FIRST_ROUNDED: f64 = 1e15;
@@ -98,7 +99,7 @@ fn is_scaling(format: &str) -> bool {
 /// A whole number under a format that makes a code of it, such as `00000000` or `"JJ"000-000`. Formats
 /// of amounts only decorate a value, and give nothing.
 fn with_format(digits: &str, format: &str) -> Option<String> {
-    if !format.contains("00") || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+    if !format.contains("00") || !is_digits(digits) {
         return None;
     }
 

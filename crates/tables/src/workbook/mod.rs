@@ -9,6 +9,7 @@ mod xls;
 mod xlsx;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
 
 use calamine::{Data, Dimensions};
 
@@ -16,7 +17,7 @@ pub use self::display::Formatted;
 pub(crate) use self::xls::read as read_xls;
 pub(crate) use self::xlsx::read as read_xlsx;
 use crate::cell::{column_letters, is_blank};
-use crate::limits::{Limits, MAX_COLUMNS, size};
+use crate::limits::{Limits, MAX_COLUMNS, MAX_HEAD_ROWS, size};
 use crate::source::Record;
 use crate::{Cause, cause};
 
@@ -33,6 +34,11 @@ pub(crate) struct Sheet {
 }
 
 impl Sheet {
+    /// The rows that are searched for the header.
+    pub(crate) fn head(&self) -> &[Record] {
+        &self.rows[..self.rows.len().min(MAX_HEAD_ROWS)]
+    }
+
     pub(crate) fn use_decimal_commas(&mut self) {
         self.fractions.sort_unstable();
         for cells in self.fractions.chunk_by(|one, other| one.0 == other.0) {
@@ -55,6 +61,8 @@ impl Sheet {
     }
 }
 
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
 /// A row and a column, from 0.
 type Position = (u32, u32);
 
@@ -74,22 +82,16 @@ struct Grid {
     limits: Limits,
 }
 
-fn too_large(
-    Limits {
-        workbook_cells,
-        unpacked_bytes,
-        ..
-    }: Limits,
-) -> Cause {
+fn too_large(limits: Limits) -> Cause {
     cause!(
         TooLargeWorkbook,
-        cells = workbook_cells,
-        size = size(unpacked_bytes)
+        cells = limits.workbook_cells,
+        size = size(limits.unpacked_bytes)
     )
 }
 
 /// The cause for a workbook that cannot be read. An error of a library means that it is damaged.
-fn unreadable(format: &str, error: &(dyn std::error::Error + 'static)) -> Cause {
+fn unreadable(format: &str, error: &(dyn Error + 'static)) -> Cause {
     let own = error.downcast_ref::<Cause>().cloned();
     own.unwrap_or_else(|| cause!(DamagedWorkbook, format, error))
 }

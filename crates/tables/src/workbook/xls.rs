@@ -1,18 +1,15 @@
 //! XLS workbooks. Records are named as in Microsoft's specification, MS-XLS.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::error::Error;
 use std::io::{self, Cursor, Write as _};
 
 use calamine::{Reader as _, SheetType, Xls, XlsError, XlsOptions};
 
 use super::compound::Compound;
-use super::{Grid, Position, Sheet, too_large};
+use super::{Fallible, Grid, Position, Sheet, too_large};
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
 use crate::{Cause, cause};
-
-type Fallible<T> = Result<T, Box<dyn Error>>;
 
 const FORMULA: u16 = 0x0006;
 const EOF: u16 = 0x000a;

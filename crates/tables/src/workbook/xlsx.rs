@@ -1,20 +1,18 @@
 //! XLSX workbooks (ECMA-376, part 1, section 18).
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::error::Error;
 use std::io::{BufReader, Cursor};
 
 use calamine::{Dimensions, Reader as _, SheetType, Xlsx};
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
-use super::{Grid, Position, Sheet};
+use super::{Fallible, Grid, Position, Sheet};
 use crate::Cause;
 use crate::cell::NOT_CALCULATED;
 use crate::limits::Limits;
 
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
-type Fallible<T> = Result<T, Box<dyn Error>>;
 
 /// Reads all worksheets.
 ///
@@ -51,16 +49,13 @@ fn sheets(bytes: &[u8], limits: Limits) -> Fallible<Vec<Sheet>> {
         }
 
         let path = index.paths.get(&sheet.name).ok_or("a sheet is missing")?;
-        let view = View::read(&mut zip, path)?;
-        for position in &view.empty_formulas {
-            grid.set(*position, NOT_CALCULATED.to_owned())?;
-        }
+        let mut view = View::read(&mut zip, path)?;
         if index.is_calculated_on_load {
-            for position in &view.zero_formulas {
-                grid.set(*position, NOT_CALCULATED.to_owned())?;
-            }
+            view.empty_formulas.extend(view.zero_formulas);
         }
-
+        for position in view.empty_formulas {
+            grid.set(position, NOT_CALCULATED.to_owned())?;
+        }
         view.merged
             .into_iter()
             .try_for_each(|range| grid.merge(range))?;

@@ -18,7 +18,7 @@ fn titles_are_found_as_people_write_them() {
         let file = read(format!("{header}\n1,{A},5-Jan-26\n"));
         assert_eq!(file.data(), ["1 A from 2026-01-05"], "{header}");
         assert!(
-            file.summary.is_complete() && file.summary.unread.is_empty(),
+            file.summary.gaps.is_empty() && file.summary.unread.is_empty(),
             "{header}"
         );
     }

@@ -12,7 +12,7 @@ mod xls;
 use std::io::Cursor;
 
 use interlock_tables::{
-    Column, Entry, Layout, OpenError, Options, Outcome, Row, Summary, Table, Zone,
+    Column, Entry, Layout, OpenError, Options, Outcome, Row, Skip, Summary, Table, Zone,
     identifier_columns,
 };
 
@@ -75,6 +75,18 @@ impl Read {
     }
 }
 
+const fn skip_name(skip: Skip) -> &'static str {
+    match skip {
+        Skip::AboveHeader => "above_header",
+        Skip::Header => "header",
+        Skip::Total => "total",
+        Skip::Note => "note",
+        Skip::Heading => "heading",
+        Skip::Hidden => "hidden",
+        Skip::OtherSheet => "other_sheet",
+    }
+}
+
 fn try_read(bytes: impl Into<Vec<u8>>, options: &Options) -> Result<Read, OpenError> {
     let columns: Vec<Column> = COLUMNS.into_iter().chain(identifier_columns()).collect();
     let mut table = Table::open("t", Cursor::new(bytes.into()), &columns, options)?;
@@ -82,7 +94,7 @@ fn try_read(bytes: impl Into<Vec<u8>>, options: &Options) -> Result<Read, OpenEr
     while let Some(Entry { row, outcome }) = table.next_entry().expect("the file can be read") {
         let shown = match outcome {
             Outcome::Data => values(&row),
-            Outcome::Skipped(skip) => Ok(format!("({})", skip.name())),
+            Outcome::Skipped(skip) => Ok(format!("({})", skip_name(skip))),
             Outcome::Refused(cause) => Err(cause.into()),
         };
         let line = row.line;

@@ -30,7 +30,7 @@ fn an_unclosed_quotation_mark_costs_only_its_line() {
             "3: 2 B",
             "4: 3 A",
         ]);
-        assert!(!file.summary.is_complete());
+        assert!(!file.summary.gaps.is_empty());
     }
     read("loan,device\n1,\"cut-of").has_rows(&["1: (header)", "2! a quotation mark"]);
 }
@@ -43,7 +43,8 @@ fn a_quoted_cell_may_have_separators_and_lines() {
     assert!(
         file.has_rows(&["1: (header)", "2: 1 A", "5: 2 B"])
             .summary
-            .is_complete()
+            .gaps
+            .is_empty()
     );
 }
 
@@ -84,7 +85,7 @@ fn totals_and_notes_are_skipped() {
             ["3: (total)", "3: (note)"].contains(&file.rows[2].as_str()),
             "{row}: {file:?}"
         );
-        assert!(file.summary.is_complete());
+        assert!(file.summary.gaps.is_empty());
     }
 }
 

@@ -82,7 +82,8 @@ fn hidden_rows_count_only_on_request() -> Result<(), XlsxError> {
         !file
             .has_rows(&["1: (header)", "2: (hidden)", "3: 2 B"])
             .summary
-            .is_complete()
+            .gaps
+            .is_empty()
     );
     let all = Options {
         hidden_rows: HiddenRows::Read,
@@ -90,7 +91,7 @@ fn hidden_rows_count_only_on_request() -> Result<(), XlsxError> {
     };
     let file = try_read(bytes, &all).expect("a table");
     assert_eq!(
-        (file.data(), file.summary.is_complete()),
+        (file.data(), file.summary.gaps.is_empty()),
         (vec!["1 A", "2 B"], true)
     );
     Ok(())
@@ -150,10 +151,10 @@ fn a_sheet_without_a_header_is_refused_until_it_is_chosen() -> Result<(), XlsxEr
     let with = |names: &[&str]| try_read(bytes.clone(), &of_sheets(names));
     let file = with(&["a", "b"]).expect("a table");
     assert_eq!(
-        (file.data(), file.summary.is_complete()),
+        (file.data(), file.summary.gaps.is_empty()),
         (vec!["1 A", "2 B"], true)
     );
-    assert!(!with(&["a"]).expect("a table").summary.is_complete());
+    assert!(!with(&["a"]).expect("a table").summary.gaps.is_empty());
     assert_eq!(
         with(&["c"]).expect_err("no such sheet").remedy,
         Some(Remedy::ChooseSheet)
@@ -177,7 +178,7 @@ fn of_two_sheets_with_the_table_the_user_chooses() -> Result<(), XlsxError> {
     assert_eq!(both.data(), ["1 A", "2 B"]);
     let visible = read(book(true)?);
     assert_eq!(
-        (visible.data(), visible.summary.is_complete()),
+        (visible.data(), visible.summary.gaps.is_empty()),
         (vec!["1 A"], false)
     );
     Ok(())

@@ -1,6 +1,6 @@
 //! Why an import stopped.
 
-use std::io;
+use std::{fmt, io};
 
 use interlock_client::view::ChangeView;
 use interlock_tables::{Cause, CauseKind, FileErrors, TableError, cause};
@@ -89,8 +89,7 @@ impl Error {
     }
 
     /// A mistake in a map file.
-    pub(crate) fn in_map(file: &str, line: u64, message: impl Into<String>) -> Self {
-        let text: String = message.into();
+    pub(crate) fn in_map(file: &str, line: u64, text: impl fmt::Display) -> Self {
         Self::at(file, line, cause!(Other, text))
     }
 

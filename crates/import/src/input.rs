@@ -12,14 +12,12 @@ use crate::map::field::Field;
 use crate::node::MAX_BATCH;
 use crate::read::items::{Identifier, Items, Text, hash};
 use crate::read::prose::list_date::check_sheets;
-use crate::read::reader::{Reader, Unusable, Usable};
+use crate::read::reader::{Reader, Unusable};
 use crate::read::rows::RowId;
 use crate::read::unread::UnreadLoans;
 use crate::read::{Column, ImportDate, Mapping};
 use crate::send::session::Session;
-use crate::{
-    Error, Kind, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, guess,
-};
+use crate::{Error, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, guess};
 
 /// How many cells of unread rows are remembered. Beyond that, any key may be among them.
 const MAX_MENTIONS: usize = 1_000_000;
@@ -45,12 +43,10 @@ pub struct Input {
     pub(crate) repeats_others: bool,
     pub(crate) source: Source,
     pub(crate) mapping: Mapping,
-    pub(crate) kind: Kind,
     /// The different headers of the sheets that were read.
     pub(crate) headers: Vec<Vec<String>>,
     /// The group heading of each title that has one.
     pub(crate) groups: BTreeMap<String, String>,
-    summary: Summary,
     /// The keys of refused and hidden rows, or their identifiers if they have no key.
     unread_keys: HashSet<u64>,
     /// The first keys of rows that were refused while the file was read.
@@ -106,10 +102,8 @@ impl Input {
             repeats_others: false,
             source,
             mapping,
-            kind: R::KIND,
             headers: Vec::new(),
             groups: BTreeMap::new(),
-            summary: table.summary(),
             unread_keys: HashSet::new(),
             refused_keys: Vec::new(),
             mentions: HashSet::new(),
@@ -134,13 +128,11 @@ impl Input {
             }
         }
 
-        input.summary = table.summary();
-        input.layout = table.layout().clone();
         input.mapping.is_read = true;
         input.check_map()?;
         input.check_columns()?;
         input.warnings.extend(input.mapping.warnings());
-        input.finish()?;
+        input.finish(table.summary())?;
         if let Some(date) = reader.date() {
             input.warn_of_dates(date);
         }
@@ -185,18 +177,7 @@ impl Input {
         }
 
         let read = match outcome {
-            Outcome::Data => self.read_row(id, &row, reader).and_then(
-                |Usable {
-                     text,
-                     data,
-                     warnings,
-                 }| {
-                    for warning in warnings {
-                        self.rows.warn(id, &warning);
-                    }
-                    Ok(items.push(id, &text, data)?)
-                },
-            ),
+            Outcome::Data => self.add_data(id, &row, reader, items),
             Outcome::Refused(cause) => {
                 self.note_mentions(&row);
                 Err(cause.into())
@@ -244,12 +225,13 @@ impl Input {
         Ok(())
     }
 
-    fn read_row<R: Reader>(
+    fn add_data<R: Reader>(
         &mut self,
         id: RowId,
         row: &Row<'_>,
         reader: &mut R,
-    ) -> Result<Usable<R::Data>, Unusable> {
+        items: &mut Items<R::Data>,
+    ) -> Result<(), Unusable> {
         let has_new_code = self.mapping.add(row);
         self.rows.with_new_code.extend(has_new_code.then_some(id));
         let mut fields = self.mapping.fields(row);
@@ -258,7 +240,12 @@ impl Input {
             Err(skipped @ Unusable::Skipped(_)) => return Err(skipped),
             role => fields.check_codes().map_err(Unusable::from).and(role)?,
         }
-        reader.read(id, &mut fields)
+
+        let usable = reader.read(id, &mut fields)?;
+        for warning in &usable.warnings {
+            self.rows.warn(id, warning);
+        }
+        Ok(items.push(id, &usable.text, usable.data)?)
     }
 
     fn key(&mut self, reader: &impl Reader, row: &Row<'_>) -> Option<String> {
@@ -282,7 +269,7 @@ impl Input {
     /// Checks that no needed column is missing.
     fn check_columns(&self) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
-        for names in self.kind.missing(|name| self.reads(name)) {
+        for names in self.mapping.kind.missing(|name| self.reads(name)) {
             let names = names.iter().copied().map(Message::verbatim);
             let Some(names) = Message::list(names, msg!(separator_or)) else {
                 continue;
@@ -303,16 +290,13 @@ impl Input {
     }
 
     fn warn_of_dates(&mut self, date: ImportDate) {
-        self.warnings.extend(check_sheets(
-            &self.layout,
-            date.as_of,
-            self.mapping.map.zone(),
-        ));
+        self.warnings
+            .extend(check_sheets(&self.layout, date.as_of, self.zone()));
         let expected = self
             .map()
             .setting(Setting::CaptionDate)
             .and_then(|it| it.parse().ok());
-        if expected > Some(self.mapping.captions.dates.len()) && !self.is_refused_rows() {
+        if expected > Some(self.mapping.captions.dates.len()) && !self.mapping.is_refused_rows() {
             self.warnings.push(cause!(NoCaptionDate));
         }
     }
@@ -351,13 +335,13 @@ impl Input {
         }
     }
 
-    fn finish(&mut self) -> Result<(), Error> {
+    fn finish(&mut self, summary: Summary) -> Result<(), Error> {
         let mut mistakes = Mistakes::new(self.name());
-        for error in &self.summary.rounded {
-            mistakes.push(error.line.into(), error.cause.clone());
+        for error in summary.rounded {
+            mistakes.push(error.line.into(), error.cause);
         }
-        self.gaps.clone_from(&self.summary.gaps);
-        if self.summary.data + self.summary.refused == 0 {
+        self.gaps = summary.gaps;
+        if summary.data + summary.refused == 0 {
             mistakes.push(1, self.gaps.iter().fold(cause!(NoRows), Cause::and));
         }
 
@@ -384,7 +368,7 @@ impl Input {
                 .map(|name| cause!(UnmappedSheet, name = format!("{name:?}"))),
         );
 
-        if self.is_refused_rows() {
+        if self.mapping.is_refused_rows() {
             self.gaps.push(cause!(OnlyRefused));
         }
 
@@ -409,10 +393,6 @@ impl Input {
     /// Whether a person should be asked about the file, although it can be imported.
     pub fn has_questions(&self) -> bool {
         self.mapping.new_captions().next().is_some() || self.mapping.lacks_days()
-    }
-
-    pub(crate) fn is_refused_rows(&self) -> bool {
-        self.mapping.is_refused_rows()
     }
 
     /// Whether a refused or hidden row has this key.

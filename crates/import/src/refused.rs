@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::io::{self, Write};
 
 use csv::{Terminator, WriterBuilder};
-use interlock_tables::{Cause, Outcome, Skip, cause, starts_formula};
+use interlock_tables::{Cause, Outcome, Skip, cause, is_digits, starts_formula};
 
 use crate::read::source::ADDED_TITLES;
 use crate::{Error, Input, RowOutcome};
@@ -64,8 +64,10 @@ impl Input {
 
         // The rows' cells are not kept in memory, so the file is read again.
         let mut left = self.rows.counts().refused;
-        let columns = self.kind.columns();
-        let mut table = self.source.open(&columns, self.kind.checks(), self.map())?;
+        let columns = self.mapping.kind.columns();
+        let mut table = self
+            .source
+            .open(&columns, self.mapping.kind.checks(), self.map())?;
         let mut texts = HashMap::new();
         let mut id = 0;
         while left > 0 {
@@ -87,8 +89,7 @@ impl Input {
                     own => own,
                 };
 
-                let line = row.sheet.map_or_else(String::new, |it| format!("{it}!"))
-                    + &row.line.to_string();
+                let line = row.sheet.map_or_default(|it| format!("{it}!")) + &row.line.to_string();
                 let mut cells = vec![""; titles.len()];
                 if texts.len() == MAX_KEPT_TEXTS {
                     texts.clear();
@@ -134,7 +135,7 @@ fn places<'a>(header: &'a [String], titles: &mut Vec<&'a str>) -> Vec<Option<usi
 fn as_text(cell: &str) -> Cow<'_, str> {
     let cell = cell.trim();
     let is_plain_number = cell.len() <= MAX_PLAIN_DIGITS
-        && cell.bytes().all(|byte| byte.is_ascii_digit())
+        && is_digits(cell)
         && (cell == "0" || !cell.starts_with('0'));
     if starts_formula(cell) {
         format!("'{cell}").into()

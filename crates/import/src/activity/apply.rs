@@ -13,7 +13,7 @@ use crate::node::{MAX_BATCH, node_cause, one_each};
 use crate::progress::Meter;
 use crate::read::items::ItemId;
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
-use crate::send::session::{BatchRequest, item_tree};
+use crate::send::session::{BatchRequest as _, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};
 
 impl Plan {
@@ -53,20 +53,13 @@ impl Plan {
 
         let mut meter = Meter::start(Stage::Applying, selected.len(), progress);
         for ids in steps {
-            let end = self.end(ids[0]);
             let mut batches: Vec<_> = ids.chunks(MAX_BATCH).collect();
-            if end.is_none() {
+            if self.end(ids[0]).is_none() {
                 batches = self.record_together(node, &batches, &mut meter).await?;
             }
 
             for batch in batches {
-                let mut pending = vec![batch];
-                while let Some(part) = pending.pop() {
-                    match end {
-                        None => self.record(node, part, &mut pending).await?,
-                        Some(cause) => self.close(node, part, cause, &mut pending).await?,
-                    }
-                }
+                self.send_in_parts(node, batch).await?;
                 meter.advance(batch.len());
             }
         }
@@ -139,17 +132,49 @@ impl Plan {
         Ok(unsent)
     }
 
-    async fn record<'a>(
-        &mut self,
-        node: &Client,
-        batch: &'a [ItemId],
-        pending: &mut Vec<&'a [ItemId]>,
-    ) -> Result<(), Error> {
-        let request = self.record_request(batch);
-        let Some(answer) = self.send(node, request, batch, pending).await? else {
-            return Ok(());
+    /// Sends a batch. One that is refused for an invalid row is halved until that row is alone.
+    async fn send_in_parts(&mut self, node: &Client, batch: &[ItemId]) -> Result<(), Error> {
+        let mut pending = vec![batch];
+        while let Some(part) = pending.pop() {
+            match self.send(node, part).await {
+                Err(Error::Node(interlock_client::Error::Refused { refusal, .. }))
+                    if refusal.code == Code::InvalidArgument =>
+                {
+                    if let [id] = part {
+                        let remarks =
+                            Remarks::single(&refusal.message, refusal.diagnostic.as_ref());
+                        self.refuse(*id, &remarks);
+                    } else {
+                        let (first, second) = part.split_at(part.len() / 2);
+                        pending.extend([second, first]);
+                    }
+                }
+                result => result?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Records running items, or closes items that have ended for the same cause.
+    async fn send(&mut self, node: &Client, batch: &[ItemId]) -> Result<(), Error> {
+        let Some(cause) = self.end(batch[0]) else {
+            let answer = self.input.send(node, self.record_request(batch)).await?;
+            return self.note_recorded(batch, answer);
         };
-        self.note_recorded(batch, answer)
+
+        let answer = self
+            .input
+            .send(node, self.close_request(batch, cause))
+            .await?;
+        self.changes.closed += u64::from(answer.closed);
+        for id in answer
+            .unknown
+            .iter()
+            .filter_map(|index| batch.get(*index as usize))
+        {
+            self.set(*id, RowOutcome::Skipped, &cause!(NotClosed));
+        }
+        Ok(())
     }
 
     fn note_recorded(
@@ -159,8 +184,7 @@ impl Plan {
     ) -> Result<(), Error> {
         if answer.simulated {
             for id in batch {
-                let cause = cause!(Simulated);
-                self.set(*id, RowOutcome::Skipped, &cause);
+                self.set(*id, RowOutcome::Skipped, &cause!(Simulated));
             }
             return Ok(());
         }
@@ -183,62 +207,10 @@ impl Plan {
                 }
                 _ => {
                     self.changes.recorded += 1;
-                    let row = self.items.get(id).row;
-                    self.input
-                        .rows
-                        .confirm(row, RowOutcome::Applied, &Cause::NONE);
+                    self.input.rows.confirm(self.items.get(id).row);
                 }
             }
         }
         Ok(())
-    }
-
-    async fn close<'a>(
-        &mut self,
-        node: &Client,
-        batch: &'a [ItemId],
-        cause: WithdrawCause,
-        pending: &mut Vec<&'a [ItemId]>,
-    ) -> Result<(), Error> {
-        let request = self.close_request(batch, cause);
-        let Some(answer) = self.send(node, request, batch, pending).await? else {
-            return Ok(());
-        };
-        self.changes.closed += u64::from(answer.closed);
-        for id in answer
-            .unknown
-            .iter()
-            .filter_map(|index| batch.get(*index as usize))
-        {
-            let cause = cause!(NotClosed);
-            self.set(*id, RowOutcome::Skipped, &cause);
-        }
-        Ok(())
-    }
-
-    /// Sends a batch. One that is refused for an invalid row is halved until that row is alone.
-    async fn send<'a, Q: BatchRequest>(
-        &mut self,
-        node: &Client,
-        request: Q,
-        batch: &'a [ItemId],
-        pending: &mut Vec<&'a [ItemId]>,
-    ) -> Result<Option<Q::Response>, Error> {
-        match self.input.send(node, request).await {
-            Ok(answer) => return Ok(Some(answer)),
-            Err(interlock_client::Error::Refused { refusal, .. })
-                if refusal.code == Code::InvalidArgument =>
-            {
-                if let [id] = batch {
-                    let remarks = Remarks::single(&refusal.message, refusal.diagnostic.as_ref());
-                    self.refuse(*id, &remarks);
-                } else {
-                    let (first, second) = batch.split_at(batch.len() / 2);
-                    pending.extend([second, first]);
-                }
-            }
-            Err(error) => return Err(error.into()),
-        }
-        Ok(None)
     }
 }

@@ -13,6 +13,7 @@ use interlock_record::{ActivityKind, Time, WithdrawCause};
 use interlock_rules::limits::activity_kept;
 use interlock_tables::{Cause, cause};
 use interlock_wire::{timestamp, v1};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use self::read::{Activity, ActivityReader};
@@ -124,12 +125,10 @@ impl Plan {
     }
 
     fn new(Book { input, items, .. }: Book) -> Self {
-        let changes = Changes::default();
-        let measures = Some(Measures::default());
         Self {
             input,
-            changes,
-            measures,
+            changes: Changes::default(),
+            measures: Some(Measures::default()),
             items,
             selected: Vec::new(),
             undoes: None,
@@ -148,10 +147,7 @@ impl Plan {
                     .copied()
                     .filter(|id| items.get(*id).data.kind == *kind)
                     .collect();
-                if same
-                    .windows(2)
-                    .any(|two| items.get(two[0]).data.end != items.get(two[1]).data.end)
-                {
+                if !same.iter().map(|id| items.get(*id).data.end).all_equal() {
                     let lines = input.rows.name(items.rows(&same));
                     let cause = cause!(DisagreeOnEnd, lines);
                     items
@@ -212,13 +208,11 @@ impl Plan {
                     let kind = item.data.kind.number();
                     if !seen.insert((kind, items.text(id).borrower())) {
                         self.repeats += u64::from(item.data.end.is_none());
-                        let cause = cause!(Repeated);
-                        rows.set(item.row, RowOutcome::Skipped, &cause);
+                        rows.set(item.row, RowOutcome::Skipped, &cause!(Repeated));
                         continue;
                     }
                     if seen.iter().filter(|it| it.0 == kind).nth(1).is_some() {
-                        let cause = cause!(OtherBorrower);
-                        rows.set(item.row, RowOutcome::Applied, &cause);
+                        rows.set(item.row, RowOutcome::Applied, &cause!(OtherBorrower));
                     }
                 }
                 selected.push(id);

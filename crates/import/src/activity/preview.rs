@@ -40,7 +40,7 @@ impl Plan {
             }
 
             for (batch, answer) in answers {
-                self.add_preview(batch, answer);
+                self.add_preview(batch, &answer);
                 meter.advance(batch.len());
             }
         }
@@ -91,22 +91,14 @@ impl Plan {
         Ok(answer)
     }
 
-    fn add_preview(&mut self, batch: &[ItemId], answer: v1::PreviewActivityResponse) {
-        let v1::PreviewActivityResponse {
-            previews,
-            measures_hidden,
-            effect,
-        } = answer;
-        if measures_hidden {
+    fn add_preview(&mut self, batch: &[ItemId], answer: &v1::PreviewActivityResponse) {
+        if answer.measures_hidden {
             self.measures = None;
         }
-
-        self.input.note_warnings(effect.as_ref());
-        if let (Some(measures), Some(effect)) = (&mut self.measures, effect) {
-            measures.add_all(&effect.measures);
-        }
-        for (id, preview) in batch.iter().zip(previews) {
-            self.note(*id, &preview);
+        self.input
+            .note_effect(answer.effect.as_ref(), self.measures.as_mut());
+        for (id, preview) in batch.iter().zip(&answer.previews) {
+            self.note(*id, preview);
         }
     }
 

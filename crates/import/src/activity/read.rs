@@ -9,7 +9,7 @@ use crate::read::borrower::IdentifierUse;
 use crate::read::items::{Identifier, Text, sort_by_preference};
 use crate::read::reader::{Reader, Unusable, Usable};
 use crate::read::rows::RowId;
-use crate::read::status::{Ending, quoted};
+use crate::read::status::{agreed_status, quoted};
 use crate::{Error, Kind, Status};
 
 /// What a row says.
@@ -53,17 +53,12 @@ impl Reader for ActivityReader {
             ActivityKind::Applied => None,
             ActivityKind::Granted => row.status(row.stated_status()?, self.now)?,
         };
-        let ending = Ending {
-            status,
-            granted_at,
-            closed_at,
-        };
-        let status = ending.status(self.now)?;
+        let status = agreed_status(status, granted_at, closed_at, self.now)?;
 
         if kind == ActivityKind::Granted {
-            let granted = ending.granted_at.as_ref().map(|it| &it.1);
+            let granted = granted_at.as_ref().map(|it| &it.1);
             if let Some(basis) = status.as_ref().map(|it| &it.1).or(granted) {
-                row.check_end(status.as_ref().map(|it| it.0), basis)?;
+                row.check_end(status.map(|it| it.0), basis)?;
             }
         }
 
@@ -128,12 +123,7 @@ fn number(row: &Fields<'_>, kind: ActivityKind) -> Result<String, Cause> {
         _ if row.has(Field::CaseRef) => Field::CaseRef,
         _ => Field::Application,
     };
-    match row.value(column)? {
-        Some(number) => Ok(number),
-        None => Ok(row
-            .value(Field::Contract)?
-            .ok_or_else(|| cause!(NoNumber))?),
-    }
+    row.number(column)
 }
 
 /// All valid identity documents, since the loan may be recorded under any of them; else the preferred identifier.

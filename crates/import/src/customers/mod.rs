@@ -147,12 +147,10 @@ impl CustomerList {
             .collect();
         customers.sort_unstable();
 
-        let changes = Changes::default();
-        let measures = Measures::default();
         let mut plan = Plan {
             input,
-            changes,
-            measures,
+            changes: Changes::default(),
+            measures: Measures::default(),
             merged: items
                 .groups()
                 .filter(|it| it.len() > 1)
@@ -174,11 +172,10 @@ impl CustomerList {
             let this = &plan;
             let previews = send_together(batches, |batch| async move {
                 let add = this.batch(batch);
-                let remove = Vec::new();
                 let leaves = customer_leaves(&add, is_correction);
                 let request = v1::PreviewCustomersRequest {
                     add,
-                    remove,
+                    remove: Vec::new(),
                     correction: is_correction,
                 };
                 patient
@@ -189,7 +186,8 @@ impl CustomerList {
             let (previews, failure) = previews.await;
 
             for (batch, (preview, leaves)) in previews {
-                plan.note_effect(&preview);
+                plan.input
+                    .note_effect(preview.effect.as_ref(), Some(&mut plan.measures));
                 for id in preview
                     .unchanged
                     .iter()
@@ -203,15 +201,11 @@ impl CustomerList {
                 }
                 plan.count(batch, answer);
 
-                let is_kept = |id: ItemId| {
-                    plan.input.rows.fate(plan.items.get(id).row) != RowOutcome::Refused
-                };
-                plan.leaves.extend(
-                    batch
-                        .iter()
-                        .zip(leaves)
-                        .filter_map(|(id, leaf)| is_kept(*id).then_some(leaf)),
-                );
+                for (id, leaf) in batch.iter().zip(leaves) {
+                    if plan.input.rows.fate(plan.items.get(*id).row) != RowOutcome::Refused {
+                        plan.leaves.push(leaf);
+                    }
+                }
                 meter.advance(batch.len());
             }
 
@@ -258,14 +252,13 @@ impl Plan {
                 removed,
                 ..
             } = self.changes;
-            let items = self.item_tree();
             let plan = v1::ImportFile {
                 changes: (added + changed + removed).into(),
                 correction: self.is_correction,
                 ..Default::default()
             };
             self.input
-                .start(node, items, plan, Some(&self.measures))
+                .start(node, self.item_tree(), plan, Some(&self.measures))
                 .await?;
         }
         match self.send(node, progress).await {
@@ -377,7 +370,9 @@ impl Plan {
                 remove: batch.to_vec(),
                 ..Default::default()
             };
-            self.note_effect(&node.call(&request).await?);
+            let effect = node.call(&request).await?.effect;
+            self.input
+                .note_effect(effect.as_ref(), Some(&mut self.measures));
         }
 
         self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
@@ -407,13 +402,6 @@ impl Plan {
             missing
         ));
         true
-    }
-
-    fn note_effect(&mut self, preview: &v1::PreviewCustomersResponse) {
-        self.input.note_warnings(preview.effect.as_ref());
-        if let Some(effect) = &preview.effect {
-            self.measures.add_all(&effect.measures);
-        }
     }
 
     fn batch(&self, firsts: &[ItemId]) -> Vec<v1::Customer> {

@@ -1,7 +1,7 @@
 //! What the rows of a customer list mean.
 
 use interlock_record::{Country, has_id_number};
-use interlock_tables::{Cause, Detail, cause, has_foreign_number};
+use interlock_tables::{Cause, Detail, cause, digit_count, has_foreign_number};
 
 use crate::Kind;
 use crate::map::field::Field;
@@ -87,7 +87,7 @@ pub(super) fn refusal(reference: &str, why: Cause, country: Country) -> Cause {
     const PHONE_DIGITS: usize = 11;
     /// The usual length of an older Kenyan identity number.
     const BARE_DIGITS: usize = 7;
-    let digits = reference.bytes().filter(u8::is_ascii_digit).count();
+    let digits = digit_count(reference);
     if has_id_number(reference)
         || has_foreign_number(reference)
         || (country != Country::CHINA && digits >= BARE_DIGITS && digits == reference.len())

@@ -29,8 +29,8 @@ pub(super) struct Claim<'a> {
     /// The cell from which the status follows.
     pub basis: &'a Cell<'a>,
     /// The largest count of days overdue.
-    pub days: &'a Stated<'a, u16>,
-    pub granted_at: &'a Stated<'a, Time>,
+    pub days: Stated<'a, u16>,
+    pub granted_at: Stated<'a, Time>,
     pub as_of: Time,
 }
 
@@ -113,7 +113,7 @@ impl Claim<'_> {
 
         // Beside the current days overdue, any other count of days is that of earlier arrears.
         let has_current_days = self.has_current_days();
-        let mut arrears = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
+        let mut arrears = row.all_of([Field::OverdueAmount, Field::Arrears]);
         let owed = arrears.find(|cell| {
             self.shows_arrears(cell)
                 && !self.may_be_loan_age(cell)
@@ -149,7 +149,7 @@ impl Claim<'_> {
             }
         }
 
-        let mut remarks = row.all(Field::Remark).chain(row.all(Field::Classification));
+        let mut remarks = row.all_of([Field::Remark, Field::Classification]);
         let debt = if is_settled {
             Fact::StillOwed
         } else {
@@ -197,20 +197,17 @@ impl Claim<'_> {
                 .all(Field::Remark)
                 .find(|it| it.says(Fact::InCollection))
         {
-            let cause = cause!(InCollection);
-            warning = Some(cause.under(cell.title()));
+            warning = Some(cause!(InCollection).under(cell.title()));
         }
 
         if warning.is_none()
             && let Some(age) = row.all(Field::Arrears).find(|it| self.may_be_loan_age(it))
         {
-            let cause = cause!(LoanAge);
-            warning = Some(cause.under(age.title()));
+            warning = Some(cause!(LoanAge).under(age.title()));
         }
 
         if let Some(buyer) = row.all(Field::Buyer).find(|it| it.reading.mark.is_none()) {
-            let cause = cause!(UnsoldBuyer);
-            warning = Some(cause.under(buyer.title()));
+            warning = Some(cause!(UnsoldBuyer).under(buyer.title()));
         }
         warning
     }
@@ -218,7 +215,7 @@ impl Claim<'_> {
     /// Refuses an overdue or written-off loan if another cell shows that the person owes nothing.
     fn check_arrears(&self, row: &Fields<'_>) -> Result<(), Cause> {
         row.check_readable(|it| it == Field::Remark)?;
-        let mut remarks = row.all(Field::Remark).chain(row.all(Field::Arrears));
+        let mut remarks = row.all_of([Field::Remark, Field::Arrears]);
         self.refuse(
             row.all(Field::Remark)
                 .find(|it| it.says(Fact::Impersonated)),
@@ -228,7 +225,7 @@ impl Claim<'_> {
         self.refuse(ended, &msg!(contradiction_repaid))?;
 
         let is_written_off = self.status == LoanStatus::WrittenOff;
-        let is_long = is_written_off || self.days.as_ref().is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
+        let is_long = is_written_off || self.days.is_some_and(|it| it.0 > MAX_NORMAL_DAYS);
         if is_long {
             let normal = row
                 .all(Field::Classification)
@@ -241,7 +238,7 @@ impl Claim<'_> {
             return Ok(());
         }
 
-        let sums = row.all(Field::OverdueAmount).chain(row.all(Field::Arrears));
+        let sums = row.all_of([Field::OverdueAmount, Field::Arrears]);
         let is_denial =
             |it: &&Cell<'_>| it.reading.mark == Some(false) && it.is(Qualifier::Overdue);
         self.refuse(
@@ -316,20 +313,15 @@ impl Claim<'_> {
             .as_of
             .minus(Span::from_days(months * BUCKET_DAYS + months / 2));
         !cell.text.ends_with('+')
-            && self
-                .granted_at
-                .as_ref()
-                .map_or(months > LAST_BUCKET, |(at, _)| {
-                    start.minus(SLACK) <= *at && *at <= start.plus(SLACK)
-                })
+            && self.granted_at.map_or(months > LAST_BUCKET, |(at, _)| {
+                start.minus(SLACK) <= at && at <= start.plus(SLACK)
+            })
     }
 
     /// Whether the days come from a column of *current* days overdue. Any other count of days is
     /// then that of earlier arrears.
     fn has_current_days(&self) -> bool {
-        self.days
-            .as_ref()
-            .is_some_and(|(_, it)| it.is(Qualifier::Current))
+        self.days.is_some_and(|(_, it)| it.is(Qualifier::Current))
     }
 
     /// Compares the days overdue with buckets and other counts, since the days decide the severity.
@@ -344,23 +336,22 @@ impl Claim<'_> {
                 && !self.may_be_loan_age(other)
             {
                 let is_open = months >= FIRST_OPEN_BUCKET || other.text.ends_with('+');
-                return is_far_below(*days, months.saturating_sub(1) * BUCKET_DAYS)
-                    || (!is_open && is_far_below(months * BUCKET_DAYS, *days));
+                return is_far_below(days, months.saturating_sub(1) * BUCKET_DAYS)
+                    || (!is_open && is_far_below(months * BUCKET_DAYS, days));
             }
 
             let is_comparable = other.is(Qualifier::Days) && !self.has_current_days();
             let count = if is_comparable { other.days() } else { None };
             count
                 .or_else(|| other.least_days())
-                .is_some_and(|count| is_far_below(*days, count))
+                .is_some_and(|count| is_far_below(days, count))
         };
 
         match row
-            .all(Field::Arrears)
-            .chain(row.all(Field::Classification))
+            .all_of([Field::Arrears, Field::Classification])
             .find(disagrees)
         {
-            Some(other) => Err(contradiction(cell, other, &msg!(contradiction_days))),
+            Some(other) => Err(contradiction(&cell, other, &msg!(contradiction_days))),
             None => Ok(()),
         }
     }
@@ -370,17 +361,16 @@ impl Claim<'_> {
         let Some((days, cell)) = self.days else {
             return Ok(());
         };
-        let began = self.as_of.minus(Span::from_days(*days));
+        let began = self.as_of.minus(Span::from_days(days));
 
         // A date without a time stands for its whole day, and some lenders count the first day too.
         if let Some((_, granted)) = self
             .granted_at
-            .as_ref()
             .filter(|it| began.plus(DAY).plus(DAY) <= it.0)
         {
             return Err(contradiction(
-                cell,
-                granted,
+                &cell,
+                &granted,
                 &msg!(contradiction_older_than_loan),
             ));
         }
@@ -389,9 +379,9 @@ impl Claim<'_> {
             .all(Field::OverdueSince)
             .filter_map(|it| Some((it.date()?, it)));
         match starts.min_by_key(|(at, _)| *at) {
-            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => {
-                Err(contradiction(cell, since, &msg!(contradiction_began_later)))
-            }
+            Some((at, since)) if began.plus(SLACK) < at && !cell.is(Qualifier::Interest) => Err(
+                contradiction(&cell, since, &msg!(contradiction_began_later)),
+            ),
             _ => Ok(()),
         }
     }

@@ -9,6 +9,7 @@ use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::imports::ItemTree;
 use interlock_wire::v1::{self, DiagnosticCode, LoanResult};
 use interlock_wire::{time, timestamp};
+use itertools::Itertools as _;
 
 use super::plan::{code, history_waits, is_blocked};
 use super::{Class, Plan, Queued, Quota, Remaining, Turn};
@@ -39,9 +40,7 @@ impl Plan {
     ) -> Result<(), Error> {
         let is_first_pass = self.input.session.is_none();
         if is_first_pass && (self.unsent() > 0 || self.must_finish_list) {
-            let is_change = |it: &&Queued| {
-                self.input.rows.fate(self.items.get(it.id).row) != RowOutcome::Unchanged
-            };
+            let is_change = |it: &&Queued| self.fate(it.id) != RowOutcome::Unchanged;
             let plan = v1::ImportFile {
                 changes: (self.queue.iter().filter(is_change).count() + self.routine.len()) as u64,
                 as_of: Some(timestamp(self.options.as_of)),
@@ -86,7 +85,7 @@ impl Plan {
                 self.queue.sort_unstable();
             }
             let size = if is_grouped {
-                self.whole_borrowers(self.fitting_of(MAX_BATCH))
+                self.whole_borrowers(self.fitting(MAX_BATCH))
             } else {
                 self.next_size(is_approved, is_full)
             };
@@ -97,20 +96,18 @@ impl Plan {
             let (answered, result) = self.send(node, size).await;
             meter.advance(answered.len());
             for (queued, outcome) in answered {
+                let quota_frees_at = outcome.room_at.and_then(|at| time(&at).ok());
                 let retry_at = match (outcome.result(), code(&outcome)) {
                     (LoanResult::Refused, DiagnosticCode::OverQuotaRefused) => {
                         is_full = true;
-                        outcome.room_at.and_then(|at| time(&at).ok())
+                        quota_frees_at
                     }
                     (LoanResult::Refused, DiagnosticCode::OverDailyLimit) => next_midnight(now),
                     // `room_at` is set for the quota, but not for the daily limit. Outside a
                     // back-fill, other flags may still fit although a history flag does not.
                     _ if history_waits(&outcome) => {
                         is_full |= self.options.backfill && outcome.room_at.is_some();
-                        outcome
-                            .room_at
-                            .and_then(|at| time(&at).ok())
-                            .or_else(|| next_midnight(now))
+                        quota_frees_at.or_else(|| next_midnight(now))
                     }
                     _ => None,
                 };
@@ -153,11 +150,10 @@ impl Plan {
 
     /// Notes the node's answer to a report that need not be sent again.
     fn count_sent(&mut self, queued: Queued, mut outcome: v1::LoanOutcome) {
-        let row = self.items.get(queued.id).row;
         // If an answer was lost, the call was repeated, and found this import's own report.
         let is_own = |it: &Session| outcome.imports.contains(&it.id);
         if outcome.result() == LoanResult::Unchanged
-            && self.input.rows.fate(row) == RowOutcome::Applied
+            && self.fate(queued.id) == RowOutcome::Applied
             && self.input.session.as_ref().is_some_and(is_own)
         {
             outcome.set_result(LoanResult::Applied);
@@ -171,22 +167,21 @@ impl Plan {
             self.not_in_effect += u64::from(has_failed);
             queued.class
         };
-        *self.sent.of(class) += u64::from(self.input.rows.fate(row) == RowOutcome::Applied);
+        *self.sent.of(class) += u64::from(self.fate(queued.id) == RowOutcome::Applied);
     }
 
     /// The rows that are never sent, so that the node would not know of their refusal.
     fn refused_rows(&self) -> v1::NoteRefusedRowsRequest {
-        let rows = &self.input.rows;
         let refused_items = self
             .items
             .ids()
-            .filter(|id| rows.fate(self.items.get(*id).row) == RowOutcome::Refused)
+            .filter(|id| self.fate(*id) == RowOutcome::Refused)
             .map(|id| self.items.key(id).to_owned());
         let loans = self.input.refused_keys.iter().cloned().chain(refused_items);
         // The rows may be of the day before, and so would their corrections.
-        let days = self.items.ids().map(|id| self.items.get(id).data.as_of);
+        let days = self.items.ids().map(|id| self.loan(id).as_of);
         v1::NoteRefusedRowsRequest {
-            rows: rows.counts().refused,
+            rows: self.input.rows.counts().refused,
             loans: loans.take(MAX_BATCH).collect(),
             unchanged_loans: self.no_longer_refused.clone(),
             as_of: Some(timestamp(days.min().unwrap_or(self.options.as_of))),
@@ -211,9 +206,9 @@ impl Plan {
             Some(Turn::First) if is_approved => leading(Turn::First, MAX_BATCH),
             _ if is_full => urgent,
             Some(turn) if !is_approved && self.has_room_for_all() => {
-                leading(turn, MAX_TOGETHER).max(self.fitting_of(MAX_BATCH))
+                leading(turn, MAX_TOGETHER).max(self.fitting(MAX_BATCH))
             }
-            _ => urgent.max(self.fitting_of(MAX_BATCH)),
+            _ => urgent.max(self.fitting(MAX_BATCH)),
         }
     }
 
@@ -229,9 +224,8 @@ impl Plan {
                 *it,
             )
         };
-        let mut placed: Vec<_> = self.queue.iter().enumerate().map(place).collect();
-        placed.sort_unstable();
-        self.queue = placed.into_iter().map(|(_, it)| it).collect();
+        let placed = self.queue.iter().enumerate().map(place).sorted_unstable();
+        self.queue = placed.map(|(_, it)| it).collect();
     }
 
     /// The largest batch size, up to `size`, that does not split a borrower's reports.
@@ -270,7 +264,7 @@ impl Plan {
             return Ok(false);
         }
 
-        let imports = imports_of(node, &self.item_tree()).await?;
+        let imports = imports_of(node, &self.item_tree().root()).await?;
         let states: Vec<_> = imports.iter().map(v1::Import::state).collect();
         let is_under_way = states
             .iter()
@@ -286,12 +280,9 @@ impl Plan {
     /// The hash tree of the reports, by which the node recognises this import. It includes the
     /// unchanged loans, so that an interrupted import has the same items when it continues.
     pub(super) fn item_tree(&self) -> ItemTree {
-        let mut loans: Vec<_> = self.items.groups().map(|group| group[0]).collect();
         // In the file's order, the items are next to each other in memory.
-        loans.sort_unstable();
-        let accepted = loans
-            .into_iter()
-            .filter(|id| self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused);
+        let loans = self.items.groups().map(|group| group[0]).sorted_unstable();
+        let accepted = loans.filter(|id| self.fate(*id) != RowOutcome::Refused);
         item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 
@@ -352,11 +343,6 @@ impl Plan {
         }
     }
 
-    /// How many reports at the front of the queue fit now.
-    pub(super) fn fitting(&self) -> usize {
-        self.fitting_of(usize::MAX)
-    }
-
     fn has_room_for_all(&self) -> bool {
         self.quota.is_none_or(|quota| {
             self.queue.iter().map(|it| u64::from(it.flags)).sum::<u64>() <= quota.room()
@@ -364,7 +350,7 @@ impl Plan {
     }
 
     /// How many of the first `most` reports in the queue fit now.
-    fn fitting_of(&self, most: usize) -> usize {
+    pub(super) fn fitting(&self, most: usize) -> usize {
         let mut flags = 0;
         let queue = self.queue.iter().take(most);
         let fits = |flags: u64, queued: &Queued| {

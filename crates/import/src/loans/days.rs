@@ -6,24 +6,23 @@ use interlock_tables::{Cause, cause};
 
 use super::read::MONTH;
 use super::signs::GRACE;
-use crate::Status;
 use crate::map::field::{Field, Qualifier};
 use crate::read::status::quoted;
 use crate::read::{Cell, Fields, Stated, contradiction};
+use crate::{Map, Status};
 
 /// The days overdue on `as_of`. `stated` is the status column's value, and `status` that of the whole row.
-/// `has_due_dates` is [`Map::has_due_dates`](crate::Map::has_due_dates).
 pub(super) fn days_overdue<'a>(
     row: &Fields<'a>,
     stated: Stated<'a, Status>,
     status: Option<Status>,
     as_of: Time,
-    has_due_dates: bool,
+    map: &Map,
 ) -> Result<Stated<'a, u16>, Cause> {
     let days = with_days_of_status(largest_count(row)?, stated)?;
-    if days.is_none() && has_due_dates && status == Some(Status::Current) {
+    if days.is_none() && map.has_due_dates() && status == Some(Status::Current) {
         // A due date that has passed contradicts the status.
-        let late = days_since_start(row, as_of, has_due_dates)?;
+        let late = days_since_start(row, as_of, map)?;
         return Ok(late.filter(|it| Span::from_days(it.0) > GRACE));
     }
     if days.is_some() || !matches!(status, None | Some(Status::Running | Status::Overdue)) {
@@ -43,7 +42,7 @@ pub(super) fn days_overdue<'a>(
         return Ok(None);
     };
     let missing = || cause!(NoStartOfArrears).under(title);
-    days_since_start(row, as_of, has_due_dates)?
+    days_since_start(row, as_of, map)?
         .or(zero)
         .ok_or_else(missing)
         .map(Some)
@@ -53,7 +52,7 @@ pub(super) fn days_overdue<'a>(
 fn days_since_start<'a>(
     row: &Fields<'a>,
     as_of: Time,
-    has_due_dates: bool,
+    map: &Map,
 ) -> Result<Stated<'a, u16>, Cause> {
     row.date(Field::OverdueSince)?;
     row.check_readable(|it| it == Field::OverdueSince)?;
@@ -64,7 +63,7 @@ fn days_since_start<'a>(
     let Some((days, cell)) = counts.max_by_key(|it| it.0) else {
         return Ok(None);
     };
-    if has_due_dates && days <= 0 {
+    if days <= 0 && map.has_due_dates() {
         return Ok(Some((0, cell)));
     }
 
@@ -99,10 +98,7 @@ fn largest_count<'a>(row: &Fields<'a>) -> Result<Stated<'a, u16>, Cause> {
         let (days, cell) = count(*cell, cell.title())?;
         // A count of 0 for the interest does not show that the principal is not overdue.
         let is_complete = !row.has(Field::Days) && !cell.is(Qualifier::Interest);
-        if largest
-            .as_ref()
-            .map_or(days > 0 || is_complete, |it| days > it.0)
-        {
+        if largest.map_or(days > 0 || is_complete, |it| days > it.0) {
             largest = Some((days, cell));
         }
     }

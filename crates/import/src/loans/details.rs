@@ -6,6 +6,7 @@
 use interlock_record::{Country, MAX_CASE_REF_BYTES};
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
+use itertools::Itertools as _;
 
 use super::read::Loan;
 use super::write_offs::unpaid_sum;
@@ -44,14 +45,9 @@ impl Amounts {
             return (Self::default(), warning(cause!(DoubtfulUnit)));
         }
 
-        let sums = |field| {
-            row.all(field)
-                .filter(|it| it.is_sum())
-                .filter_map(Cell::amount)
-        };
         let balance = only(row, Field::Balance).and_then(exact);
-        let largest_part = sums(Field::Arrears)
-            .chain(sums(Field::Owed))
+        let largest_part = parts(row)
+            .filter_map(Cell::amount)
             .chain(possible_arrears(row))
             .max();
 
@@ -93,15 +89,14 @@ impl Amounts {
             return true;
         };
 
-        let mut debts = [
-            Field::OverdueAmount,
-            Field::Balance,
-            Field::Arrears,
-            Field::Owed,
-        ]
-        .into_iter()
-        .flat_map(|it| row.all(it))
-        .filter(|it| it.is_sum() && it.has_figure());
+        let mut debts = row
+            .all_of([
+                Field::OverdueAmount,
+                Field::Balance,
+                Field::Arrears,
+                Field::Owed,
+            ])
+            .filter(|it| it.is_sum() && it.has_figure());
         possible_arrears(row) <= Some(largest)
             && debts.all(|it| exact(it).is_some_and(|sum| sum <= largest))
     }
@@ -193,6 +188,12 @@ fn possible_arrears(row: &Fields<'_>) -> Option<u64> {
     interest.filter_map(Cell::amount).max()
 }
 
+/// The sums that may be parts of the overdue amount.
+fn parts<'c, 'a>(row: &'c Fields<'a>) -> impl Iterator<Item = &'c Cell<'a>> {
+    row.all_of([Field::Arrears, Field::Owed])
+        .filter(|it| it.is_sum())
+}
+
 fn is_total(row: &Fields<'_>) -> bool {
     row.all(Field::OverdueAmount)
         .any(|it| it.is(Qualifier::Total))
@@ -205,25 +206,20 @@ fn with_charges(stated: u64, row: &Fields<'_>) -> u64 {
         return stated;
     }
 
-    let parts = || {
-        row.all(Field::Arrears)
-            .chain(row.all(Field::Owed))
-            .filter(|it| it.is_sum())
-    };
     let has_interest = row
         .all(Field::OverdueAmount)
         .any(|it| it.is(Qualifier::Interest));
     let is_charge =
         |it: &&Cell<'_>| it.is(Qualifier::Penalty) || (!has_interest && it.is(Qualifier::Interest));
-    let has_subtotal = parts().any(|it| it.is(Qualifier::Subtotal));
-    let charges = parts()
+    let has_subtotal = parts(row).any(|it| it.is(Qualifier::Subtotal));
+    let charges = parts(row)
         .filter(is_charge)
         .filter(|it| !(has_subtotal && it.is(Qualifier::Part)));
     let charges = charges
         .filter_map(Cell::amount)
         .fold(0, u64::saturating_add);
 
-    let principal = parts().find(|it| !has_interest && it.is(Qualifier::Principal));
+    let principal = parts(row).find(|it| !has_interest && it.is(Qualifier::Principal));
     match principal.and_then(Cell::amount) {
         Some(principal) => stated.max(principal.saturating_add(charges)),
         None if charges == stated => stated,
@@ -294,7 +290,5 @@ pub(super) fn decimal(hundredths: Option<u64>) -> String {
 
 /// The field's cell, if the row has exactly one.
 fn only<'c, 'a>(row: &'c Fields<'a>, field: Field) -> Option<&'c Cell<'a>> {
-    let mut cells = row.all(field);
-    let first = cells.next()?;
-    cells.next().is_none().then_some(first)
+    row.all(field).exactly_one().ok()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_client::{Client, PreviewLoans};
-use interlock_tables::cause;
+use interlock_tables::{cause, is_digits};
 use interlock_wire::v1::{self, DiagnosticCode};
 
 use super::Plan;
@@ -60,7 +60,7 @@ impl Plan {
         standing: &StandingFlags,
     ) -> Result<(), Error> {
         let absent = standing.loans().filter(|number| {
-            number.bytes().all(|byte| byte.is_ascii_digit())
+            is_digits(number)
                 && self.items.find(number).is_empty()
                 && !self.input.has_unread_row(number)
         });

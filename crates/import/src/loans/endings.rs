@@ -23,7 +23,7 @@ impl Plan {
         now: Time,
     ) -> Result<(), Error> {
         let zone = self.input.zone();
-        let as_of = |id: ItemId| self.items.get(id).data.as_of;
+        let as_of = |id: ItemId| self.loan(id).as_of;
         let is_whole_day = |at: Time| zone.day_number(at.just_before()) < zone.day_number(at);
         let superseded: Vec<_> = batch
             .iter()
@@ -51,7 +51,7 @@ impl Plan {
 
         for (id, outcome) in superseded.into_iter().zip(outcomes) {
             // A row that was stored before the later report is known to be older.
-            let as_of = Some(timestamp(self.items.get(id).data.as_of));
+            let as_of = Some(timestamp(self.loan(id).as_of));
             let loan = stored.iter().find(|it| it.loan == self.items.key(id));
             let is_repeated = loan.is_some_and(|it| it.history.iter().any(|it| it.as_of == as_of));
 

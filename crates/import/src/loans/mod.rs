@@ -37,6 +37,7 @@ use interlock_client::{Borrower, Client};
 use interlock_record::{Measure, Time};
 use interlock_tables::{Cause, cause};
 use interlock_wire::{timestamp, v1};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use self::agreement::NegativeAmounts;
@@ -247,14 +248,12 @@ impl LoanList {
             .complete_list
             .or_else(|| map.complete_list().map(str::to_owned))
             .filter(|it| it != NOT_COMPLETE && !options.backfill && !options.correction);
+        let map = &source.localised(map);
         let mut reader = LoanReader {
             options: &options,
-            zone: source.zone(map).clone(),
+            map,
             as_of: options.as_of,
-            end_of_day: source.zone(map).day_later(options.as_of).just_before(),
-            has_days_of_running_loans: map.has_days_of_running_loans(),
-            has_due_dates: map.has_due_dates(),
-            has_due_instalments: map.has_due_instalments(),
+            end_of_day: map.zone().day_later(options.as_of).just_before(),
             remainders: BTreeMap::new(),
             skipped: Vec::new(),
             negatives: NegativeAmounts::default(),
@@ -298,10 +297,9 @@ impl LoanList {
             } else if items.rows(group).any(|it| reader.negatives.is_owing(it)) {
                 cause!(NegativeDebts)
             } else {
-                items.rows(&group[1..]).for_each(|row| {
-                    let cause = cause!(Repeated);
-                    input.rows.set(row, RowOutcome::Skipped, &cause);
-                });
+                for row in items.rows(&group[1..]) {
+                    input.rows.set(row, RowOutcome::Skipped, &cause!(Repeated));
+                }
                 continue;
             };
             items
@@ -325,7 +323,7 @@ impl LoanList {
             ..
         } = reader;
         // A file of refused rows is only part of a list.
-        if input.is_refused_rows() {
+        if input.mapping.is_refused_rows() {
             options.complete_list = None;
             input.unread_loans = None;
         }
@@ -344,14 +342,12 @@ impl LoanList {
 /// Reduces a loan with several rows to the optional values on which they agree. Amounts are left
 /// out even if they are equal, because each row may be one instalment with a part of them.
 fn keep_common_details(input: &mut Input, items: &mut Items<Loan>, group: &[ItemId]) {
-    let first = items.text(group[0]);
-    let has_one_buyer = group.iter().all(|id| items.text(*id).buyer == first.buyer);
-    let has_one_application = group
-        .iter()
-        .all(|id| items.text(*id).application == first.application);
+    let texts = || group.iter().map(|id| items.text(*id));
+    let has_one_buyer = texts().map(|it| it.buyer).all_equal();
+    let has_one_application = texts().map(|it| it.application).all_equal();
     let loans = || group.iter().map(|id| items.get(*id).data);
     let grant = loans().find_map(|it| it.stated_grant);
-    let has_one_grant = loans().all(|it| it.stated_grant.is_none() || it.stated_grant == grant);
+    let has_one_grant = loans().filter_map(|it| it.stated_grant).all_equal();
     let has_amounts = loans().any(|it| it.amounts != Amounts::default());
 
     let warnings = [
@@ -426,7 +422,7 @@ impl Plan {
         let in_arrears = self
             .items
             .groups()
-            .filter(|it| self.items.get(it[0]).data.is_in_arrears());
+            .filter(|it| self.loan(it[0]).is_in_arrears());
         let loans = in_arrears.count() as u64 - self.planned.exempt;
 
         let quota = self.quota?;
@@ -448,7 +444,7 @@ impl Plan {
     fn request(&self, ids: impl Iterator<Item = ItemId>) -> v1::ReportLoansRequest {
         let report = |id| {
             let text = self.items.text(id);
-            let loan = self.items.get(id).data;
+            let loan = self.loan(id);
             let is_running = loan.is_in_arrears() || loan.status == v1::LoanStatus::Current;
             let sharing = self.options.sharing.filter(|_| is_running);
             v1::LoanReport {
@@ -488,6 +484,14 @@ impl Plan {
         };
         list.extend(ids.map(report));
         request
+    }
+
+    fn loan(&self, id: ItemId) -> Loan {
+        self.items.get(id).data
+    }
+
+    fn fate(&self, id: ItemId) -> RowOutcome {
+        self.input.rows.fate(self.items.get(id).row)
     }
 
     fn set(&mut self, id: ItemId, fate: RowOutcome, cause: &Cause) {

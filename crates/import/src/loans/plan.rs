@@ -7,7 +7,7 @@ use interlock_client::term::wire;
 use interlock_client::{Client, PreviewLoans, Remarks};
 use interlock_i18n::msg;
 use interlock_record::{Span, Time};
-use interlock_tables::{Cause, CauseKind, cause};
+use interlock_tables::{CauseKind, cause};
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode, LoanResult, LoanStatus};
 
 use super::standing::StandingFlags;
@@ -91,7 +91,7 @@ impl LoanList {
         };
 
         let mut ids: Vec<_> = plan.items.ids().collect();
-        ids.retain(|id| plan.input.rows.fate(plan.items.get(*id).row) == RowOutcome::Applied);
+        ids.retain(|id| plan.fate(*id) == RowOutcome::Applied);
         let listed = ids.len();
         let may_ease = plan.input.mapping.check_easing(plan.input.name());
         if is_unattended && may_ease.is_ok() && !(lacks_flags || backfill || correction) {
@@ -112,7 +112,7 @@ impl LoanList {
         }
 
         // A file of refused rows is only part of a list, so it cannot show which loans are missing.
-        if !plan.input.is_refused_rows() {
+        if !plan.input.mapping.is_refused_rows() {
             let is_listed =
                 |loan: &str| !plan.items.find(loan).is_empty() || plan.input.is_in_doubt(loan);
             // A correction also replaces the list with the same date, so that list's flags count too.
@@ -148,7 +148,7 @@ impl LoanList {
             plan.input.mapping.check_easing(plan.input.name())?;
         }
 
-        plan.defer(plan.fitting(), now, None);
+        plan.defer(plan.fitting(usize::MAX), now, None);
         Ok(plan)
     }
 }
@@ -193,9 +193,7 @@ impl Plan {
                 self.refuse_same_day(node, batch, &answer.outcomes, now)
                     .await?;
                 let mut kept = batch.to_vec();
-                kept.retain(|id| {
-                    self.input.rows.fate(self.items.get(*id).row) != RowOutcome::Refused
-                });
+                kept.retain(|id| self.fate(*id) != RowOutcome::Refused);
                 if kept.is_empty() {
                     continue;
                 }
@@ -243,8 +241,7 @@ impl Plan {
         }
 
         if self.feed.is_empty() && !self.queue.is_empty() {
-            let warning = cause!(UnknownQuota);
-            self.input.warnings.push(warning);
+            self.input.warnings.push(cause!(UnknownQuota));
         }
     }
 
@@ -268,12 +265,8 @@ impl Plan {
     ) -> Result<(), Error> {
         let outcomes = one_each(answer.outcomes, batch.len())?;
         // All reports have the list's date, so an invalid one stops the whole import.
-        let mut problems = outcomes.iter().filter_map(|it| it.why_diagnostic.as_ref());
-        if let Some(problem) = problems.find(|problem| {
-            problem
-                .arg("field")
-                .is_some_and(|field| field.ends_with("].as_of"))
-        }) {
+        let invalid = outcomes.iter().find(|it| is_about(it, "].as_of"));
+        if let Some(problem) = invalid.and_then(|it| it.why_diagnostic.as_ref()) {
             return Err(Error::InvalidDate(
                 problem.arg("description").unwrap_or_default().to_owned(),
             ));
@@ -282,10 +275,8 @@ impl Plan {
         if answer.measures_hidden {
             self.measures = None;
         }
-        self.input.note_warnings(answer.effect.as_ref());
-        if let (Some(measures), Some(effect)) = (&mut self.measures, answer.effect) {
-            measures.add_all(&effect.measures);
-        }
+        self.input
+            .note_effect(answer.effect.as_ref(), self.measures.as_mut());
 
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let moves_loan =
@@ -307,7 +298,7 @@ impl Plan {
         for (&id, outcome) in batch.iter().zip(outcomes) {
             let cause = match code(outcome) {
                 _ if outcome.borrower_corrected => cause!(MovesLoan),
-                DiagnosticCode::LoanBorrowerAssumed if !self.items.get(id).data.is_in_arrears() => {
+                DiagnosticCode::LoanBorrowerAssumed if !self.loan(id).is_in_arrears() => {
                     cause!(Unidentified)
                 }
                 _ => continue,
@@ -320,7 +311,7 @@ impl Plan {
     fn drop_refused_details(&mut self, batch: &[ItemId], outcomes: &[v1::LoanOutcome]) -> bool {
         let mut has_dropped = false;
         for (&id, outcome) in batch.iter().zip(outcomes) {
-            let loan = self.items.get(id).data;
+            let loan = self.loan(id);
 
             let (reduced, warning) = match code(outcome) {
                 // A correction keeps its details. If it has been corrected since, the node would
@@ -372,7 +363,7 @@ impl Plan {
         };
         // A report that has to wait has no flag in its preview yet, but arrears will need one.
         let waits = is_over_limit || history_waits(outcome);
-        let is_in_arrears = self.items.get(id).data.is_in_arrears();
+        let is_in_arrears = self.loan(id).is_in_arrears();
         let expected = u8::from(waits && is_in_arrears);
         let count = u8::try_from(flags().count())
             .unwrap_or(u8::MAX)
@@ -446,15 +437,13 @@ impl Plan {
         for queued in &mut self.queue[first..] {
             let item = self.items.get(queued.id);
             let loan = self.items.key(queued.id);
-            let applied = item.data.applied_measure.map_or(0, wire);
+            let before = standing.level(loan);
+            let after = Some((queued.severity.0, item.data.applied_measure.map_or(0, wire)));
 
-            if queued.replaces_flag && standing.is_easing(loan, queued.severity.0, applied) {
+            if queued.replaces_flag && after < before {
                 queued.turn = Turn::Easing;
             }
-            if queued.class == Class::Renewal
-                && queued.flags > 0
-                && !standing.is_renewal(loan, queued.severity.0, applied)
-            {
+            if queued.class == Class::Renewal && queued.flags > 0 && after != before {
                 queued.class = Class::Change;
             }
 
@@ -487,7 +476,7 @@ impl Plan {
 
         let remarks = Remarks::from(outcome);
         let mut why = node_cause(&remarks);
-        if !self.items.get(id).data.is_in_arrears() && !self.options.backfill {
+        if !self.loan(id).is_in_arrears() && !self.options.backfill {
             match code(outcome) {
                 DiagnosticCode::LoanSuperseded => why = why.advise(msg!(advice_later_as_of)),
                 DiagnosticCode::LoanConflict => why = why.advise(msg!(advice_time_of_day)),
@@ -495,11 +484,10 @@ impl Plan {
             }
         }
 
-        let why = &why;
         let row = self.items.get(id).row;
-        match outcome.result() {
+        let (fate, cause) = match outcome.result() {
             LoanResult::Refused if code(outcome) == DiagnosticCode::LoanNotShared => {
-                self.set(id, RowOutcome::Refused, &cause!(NoSharing));
+                (RowOutcome::Refused, cause!(NoSharing))
             }
             // The node says that the date is missing, because it was left out.
             LoanResult::Refused
@@ -507,34 +495,27 @@ impl Plan {
                     && self.input.rows.is(row, CauseKind::UnreadGrant) =>
             {
                 let cause = cause!(UnreadGrant).and(&cause!(NoLoanDate));
-                self.set(id, RowOutcome::Refused, &cause.under("granted_at"));
+                (RowOutcome::Refused, cause.under("granted_at"))
             }
             LoanResult::Refused | LoanResult::Unspecified => {
-                self.set(id, RowOutcome::Refused, &refused_cell(&remarks, |_| None));
+                (RowOutcome::Refused, refused_cell(&remarks, |_| None))
             }
-            LoanResult::Unchanged => self.set(id, RowOutcome::Unchanged, why),
+            LoanResult::Unchanged => (RowOutcome::Unchanged, why),
             LoanResult::Superseded
                 if !outcome.statements.is_empty()
                     || code(outcome) == DiagnosticCode::LoanHistoryWaits =>
             {
-                self.set(id, RowOutcome::Applied, &cause!(HistoryAdded).and(why));
+                (RowOutcome::Applied, cause!(HistoryAdded).and(&why))
             }
-            LoanResult::Superseded => self.set(id, RowOutcome::Skipped, why),
+            LoanResult::Superseded => (RowOutcome::Skipped, why),
             _ if outcome.borrower_corrected => {
                 let others = node_cause_without(&remarks, DiagnosticCode::LoanBorrowerChanged);
-                self.set(
-                    id,
-                    RowOutcome::Applied,
-                    &cause!(BorrowerChanged).and(&others),
-                );
+                (RowOutcome::Applied, cause!(BorrowerChanged).and(&others))
             }
-            _ if why.is_none() => {
-                self.input
-                    .rows
-                    .confirm(row, RowOutcome::Applied, &Cause::NONE);
-            }
-            _ => self.set(id, RowOutcome::Applied, why),
-        }
+            _ if why.is_none() => return self.input.rows.confirm(row),
+            _ => (RowOutcome::Applied, why),
+        };
+        self.set(id, fate, &cause);
     }
 }
 

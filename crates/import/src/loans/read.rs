@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_i18n::msg;
 use interlock_record::{Measure, Span, Time};
-use interlock_tables::{Cause, CauseKind, Zone, cause};
+use interlock_tables::{Cause, CauseKind, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::{Claim, NegativeAmounts};
@@ -19,9 +19,9 @@ use crate::read::borrower::IdentifierUse;
 use crate::read::items::{Text, sort_by_preference};
 use crate::read::reader::{Reader, Unusable, Usable};
 use crate::read::rows::RowId;
-use crate::read::status::{Ending, LONGEST_DAY, quoted};
+use crate::read::status::{LONGEST_DAY, agreed_status, quoted};
 use crate::read::{Cell, Fields, ImportDate, Stated, contradiction};
-use crate::{Error, Kind, Status};
+use crate::{Error, Kind, Map, Status};
 
 pub(super) const MONTH: Span = Span::from_days(31);
 
@@ -48,17 +48,12 @@ pub(super) struct Loan {
 /// Reads the rows, and collects the facts for the checks that need the whole file.
 pub(super) struct LoanReader<'a> {
     pub options: &'a Options,
-    pub zone: Zone,
+    /// It has the time zone that applies.
+    pub map: &'a Map,
     /// The date of the current row.
     pub as_of: Time,
     /// The last instant before a day has passed since the list's date.
     pub end_of_day: Time,
-    /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
-    pub has_days_of_running_loans: bool,
-    /// See [`Map::has_due_dates`](crate::Map::has_due_dates).
-    pub has_due_dates: bool,
-    /// See [`Map::has_due_instalments`](crate::Map::has_due_instalments).
-    pub has_due_instalments: bool,
     /// The current and repaid loans that still show an amount, each with that contradiction.
     pub remainders: BTreeMap<RowId, Cause>,
     /// The numbers and rows of those whose status says that they are not loans.
@@ -89,7 +84,7 @@ impl Reader for LoanReader<'_> {
     const KIND: Kind = Kind::Loans;
 
     fn key(&self, row: &Fields<'_>) -> Option<String> {
-        number(row).ok()
+        row.number(Field::Loan).ok()
     }
 
     fn is_complete_list(&self) -> bool {
@@ -111,7 +106,7 @@ impl Reader for LoanReader<'_> {
 
     fn read(&mut self, id: RowId, row: &mut Fields<'_>) -> Result<Usable<Loan>, Unusable> {
         let application = application(row);
-        let key = number(row)?;
+        let key = row.number(Field::Loan)?;
         let status = row.stated_status()?;
         let other_date = self.check_date(row)?;
         self.as_of = self.date_of(row);
@@ -257,10 +252,7 @@ impl LoanReader<'_> {
         row.check_readable(|it| matches!(it, Field::ListDay | Field::ListMonth))?;
 
         let mut warning = None;
-        for cell in [Field::ListDay, Field::ListMonth, Field::ReportDate]
-            .into_iter()
-            .flat_map(|it| row.all(it))
-        {
+        for cell in row.all_of([Field::ListDay, Field::ListMonth, Field::ReportDate]) {
             let Some((first, last)) = cell.period() else {
                 continue;
             };
@@ -290,7 +282,7 @@ impl LoanReader<'_> {
     /// import's date, the row would overrule what has happened since.
     fn date_of(&self, row: &Fields<'_>) -> Time {
         let as_of = self.options.as_of;
-        let mut cells = row.all(Field::AsOf).chain(row.all(Field::ListDay));
+        let mut cells = row.all_of([Field::AsOf, Field::ListDay]);
         let stated = cells.find_map(|it| it.date().or_else(|| Some(it.period()?.0)));
         let own = stated
             .or(row.caption_day)
@@ -299,7 +291,8 @@ impl LoanReader<'_> {
     }
 
     fn is_day_before(&self, at: Time) -> bool {
-        self.zone.day_number(at) + 1 == self.zone.day_number(self.options.as_of)
+        let zone = self.map.zone();
+        zone.day_number(at) + 1 == zone.day_number(self.options.as_of)
     }
 
     /// The row's state, allowing for what ledgers show of a loan that is not late: a recovered write-off,
@@ -322,15 +315,15 @@ impl LoanReader<'_> {
             && let Ok((LoanStatus::Settled, ..)) = self.state(&mut rest, status, granted_at)
         {
             *row = rest;
-            let warning = cause!(StaleArrears);
-            return Ok((LoanStatus::Settled, 0, Some(warning.under(waived.title()))));
+            let warning = cause!(StaleArrears).under(waived.title());
+            return Ok((LoanStatus::Settled, 0, Some(warning)));
         }
 
         let mut refusal = with_advice(refusal, row, &status, until);
         if let Some((mut rest, status)) = without_due_instalment(row, status)
             && let Ok(state @ (LoanStatus::Current, ..)) = self.state(&mut rest, status, granted_at)
         {
-            if self.has_due_instalments {
+            if self.map.has_due_instalments() {
                 *row = rest;
                 return Ok(state);
             }
@@ -366,33 +359,23 @@ impl LoanReader<'_> {
 
         // A mistyped loan date must not count against a repayment.
         let is_mistyped = closed_at.is_some() && granted_at.is_some_and(|it| it.0 > until);
-        let ending = Ending {
-            status: marked,
-            granted_at: if is_settled || is_mistyped {
-                None
-            } else {
-                granted_at
-            },
-            closed_at,
+        let trusted_grant = if is_settled || is_mistyped {
+            None
+        } else {
+            granted_at
         };
-        let ended = ending.status(until)?;
+        let ended = agreed_status(marked, trusted_grant, closed_at, until)?;
 
         let has_ended = !matches!(
             ended,
             None | Some((Status::Running | Status::Current | Status::Overdue, _))
         );
-        if self.has_days_of_running_loans && has_ended {
+        if has_ended && self.map.has_days_of_running_loans() {
             row.omit(Cell::counts_days);
             row.omit_damaged(Field::Days);
             row.omit_damaged(Field::OtherDays);
         }
-        let days = days_overdue(
-            row,
-            status,
-            ended.map(|it| it.0),
-            self.as_of,
-            self.has_due_dates,
-        )?;
+        let days = days_overdue(row, status, ended.map(|it| it.0), self.as_of, self.map)?;
         let (status, basis) = reported(&ended, &days)?;
 
         if ended.is_none() {
@@ -401,19 +384,19 @@ impl LoanReader<'_> {
         let meaning = if status == LoanStatus::Current {
             Some(Status::Current)
         } else {
-            ended.as_ref().map(|it| it.0)
+            ended.map(|it| it.0)
         };
         row.check_end(meaning, basis)?;
 
         let claim = Claim {
             status,
             basis,
-            days: &days,
-            granted_at: &granted_at,
+            days,
+            granted_at,
             as_of: self.as_of,
         };
         let warning = claim.check(row)?.or(claim.check_signs(row)?);
-        Ok((status, days.as_ref().map_or(0, |it| it.0), warning))
+        Ok((status, days.map_or(0, |it| it.0), warning))
     }
 
     /// The measure applied to a loan in arrears: that of its row, or else that of the options.
@@ -430,8 +413,7 @@ impl LoanReader<'_> {
                 .into()),
             (None, Some(measure)) => Ok(measure),
             (None, None) if row.has(Field::Measure) => {
-                let cause = cause!(NoMeasure);
-                Err(cause.under("applied_measure").into())
+                Err(cause!(NoMeasure).under("applied_measure").into())
             }
             (None, None) => Err(Unusable::Stop(Error::MeasureNeeded)),
         }
@@ -451,16 +433,6 @@ fn check_name(row: &Fields<'_>, status: LoanStatus, days: &Cell<'_>) -> Result<(
         .map_or(Ok(()), |name| Err(contradiction(days, name, &why)))
 }
 
-/// The loan number, or else the contract number.
-fn number(row: &Fields<'_>) -> Result<String, Cause> {
-    match row.value(Field::Loan)? {
-        Some(number) => Ok(number),
-        None => Ok(row
-            .value(Field::Contract)?
-            .ok_or_else(|| cause!(NoNumber))?),
-    }
-}
-
 /// The status to report, and the cell from which it follows. A row with neither a status nor days
 /// overdue is refused, so that empty cells never count as a repayment.
 fn reported<'r, 'a>(
@@ -475,8 +447,7 @@ fn reported<'r, 'a>(
         (None | Some((Status::Running, _)), Some((0, cell)))
         | (Some((Status::Current, cell)), None | Some((0, _))) => (LoanStatus::Current, cell),
         (None | Some((Status::Running | Status::Overdue, _)), None) => {
-            let cause = cause!(NoDays);
-            return Err(cause.into());
+            return Err(cause!(NoDays).into());
         }
         (Some((Status::Overdue, status)), Some((0, days))) => {
             let why = msg!(contradiction_overdue_without_days);

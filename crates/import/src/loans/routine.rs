@@ -8,7 +8,6 @@ use std::collections::HashSet;
 
 use interlock_client::Client;
 use interlock_record::Time;
-use interlock_tables::Cause;
 use interlock_wire::v1::{self, LoanStatus};
 
 use super::Plan;
@@ -17,7 +16,7 @@ use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
 use crate::read::items::{ItemId, hash};
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
-use crate::{Error, OnProgress, RowOutcome, Stage};
+use crate::{Error, OnProgress, Stage};
 
 impl Plan {
     /// Moves the loans that seem routine out of `ids`, if a sample of them mostly is.
@@ -28,8 +27,7 @@ impl Plan {
         standing: &StandingFlags,
     ) -> Result<(), Error> {
         let needs_preview = |id: ItemId| {
-            self.items.get(id).data.status != LoanStatus::Current
-                || standing.has(self.items.key(id))
+            self.loan(id).status != LoanStatus::Current || standing.has(self.items.key(id))
         };
         let borrower = |id: ItemId| hash(&self.items.text(id).borrower());
         let previewed = ids.iter().copied().filter(|id| needs_preview(*id));
@@ -77,10 +75,7 @@ impl Plan {
                 for (id, _) in batch.iter().zip(is_routine).filter(|it| it.1) {
                     self.is_sent[*id as usize] = true;
                     self.sent.others += 1;
-                    let row = self.items.get(*id).row;
-                    self.input
-                        .rows
-                        .confirm(row, RowOutcome::Applied, &Cause::NONE);
+                    self.input.rows.confirm(self.items.get(*id).row);
                 }
             }
             if let Some(error) = failure {

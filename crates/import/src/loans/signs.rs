@@ -44,8 +44,7 @@ impl Claim<'_> {
                 if !self.basis.is(Qualifier::OfLoan)
                     && let Some(instalment) = row.all(Field::Instalment).next()
                 {
-                    let warning = cause!(OneInstalment);
-                    return Ok(Some(warning.under(instalment.title())));
+                    return Ok(Some(cause!(OneInstalment).under(instalment.title())));
                 }
             }
             _ => {}

@@ -16,8 +16,8 @@ use crate::node::MAX_BATCH;
 pub(super) struct StandingFlags(BTreeMap<String, Flag>);
 
 struct Flag {
-    severity: i32,
-    applied_measure: i32,
+    /// Its severity and applied measure, which order flags from the mildest.
+    level: (i32, i32),
     observed_at: Option<Time>,
 }
 
@@ -43,17 +43,11 @@ impl StandingFlags {
                     && flag.standing() != v1::Standing::Echo
                     && flag.cured >= UNCURED_PERCENT;
                 if is_unpaid_overdue && !flag.case_ref.is_empty() {
-                    let v1::FlagAccount {
-                        severity,
-                        applied_measure,
-                        ..
-                    } = flag;
+                    let level = (flag.severity, flag.applied_measure);
                     let observed_at = flag.observed_at.and_then(|at| time(&at).ok());
-                    flags.entry(flag.case_ref).or_insert(Flag {
-                        severity,
-                        applied_measure,
-                        observed_at,
-                    });
+                    flags
+                        .entry(flag.case_ref)
+                        .or_insert(Flag { level, observed_at });
                 }
             }
         }
@@ -68,18 +62,9 @@ impl StandingFlags {
         self.0.contains_key(loan)
     }
 
-    /// Whether a new flag would only repeat the loan's flag with a later date.
-    pub(super) fn is_renewal(&self, loan: &str, severity: i32, applied_measure: i32) -> bool {
-        self.0
-            .get(loan)
-            .is_some_and(|it| (it.severity, it.applied_measure) == (severity, applied_measure))
-    }
-
-    /// Whether a new flag would be milder than the loan's flag.
-    pub(super) fn is_easing(&self, loan: &str, severity: i32, applied_measure: i32) -> bool {
-        self.0
-            .get(loan)
-            .is_some_and(|it| (it.severity, it.applied_measure) > (severity, applied_measure))
+    /// The severity and the applied measure of the loan's flag.
+    pub(super) fn level(&self, loan: &str) -> Option<(i32, i32)> {
+        self.0.get(loan).map(|it| it.level)
     }
 
     /// The loans that were flagged before this time and are not listed. Those of other complete lists than

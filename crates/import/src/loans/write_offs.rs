@@ -59,8 +59,7 @@ pub(super) fn after_recovery<'a>(
 /// A warning if the map keeps a write-off's sums from deciding whether it is flagged.
 pub(super) fn unused_sum(row: &Fields<'_>) -> Option<Cause> {
     if let Some(cell) = lacks_unit(row) {
-        let cause = cause!(AmountWithoutUnit);
-        return Some(cause.under(cell.title()));
+        return Some(cause!(AmountWithoutUnit).under(cell.title()));
     }
 
     let recovered = sums(row, Field::Recovered).next()?;

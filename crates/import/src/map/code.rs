@@ -6,7 +6,9 @@ use std::fmt;
 
 use interlock_record::{ActivityKind, IdType, Measure};
 use interlock_tables::{clean, composed};
+use itertools::Itertools as _;
 
+use super::named::named;
 use crate::map::field::Field;
 
 /// The code of an empty status or role.
@@ -17,12 +19,6 @@ const ROLES: [(Role, &str); 3] = [
     (Role::Borrower, "BORROWER"),
     (Role::Other, "OTHER_PERSON"),
     (Role::Company, "COMPANY"),
-];
-const GRADES: [(Grade, &str); 4] = [
-    (Grade::Normal, "NORMAL"),
-    (Grade::Neutral, "NEUTRAL"),
-    (Grade::Impaired, "IMPAIRED"),
-    (Grade::Bad, "LOSS"),
 ];
 const MARKS: [(bool, &str); 2] = [(true, "YES"), (false, "NO")];
 const CURRENCIES: [(bool, &str); 2] = [(false, "SAME_UNIT"), (true, "OTHER_UNIT")];
@@ -57,25 +53,26 @@ pub(crate) struct CellReading {
     pub facts: u16,
 }
 
-/// The meaning of a value in the status column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Status {
-    /// Not repaid yet; the days overdue tell the rest.
-    Running,
-    /// Running, with nothing overdue.
-    Current,
-    /// In arrears.
-    Overdue,
-    /// Repaid in full.
-    Settled,
-    /// Written off.
-    WrittenOff,
-    /// Sold to another creditor.
-    Sold,
-    /// It should never have been reported.
-    ReportedInError,
-    /// Not a loan, such as a declined application: the row is skipped.
-    Skip,
+named! {
+    /// The meaning of a value in the status column.
+    pub Status {
+        /// In arrears.
+        Overdue "OVERDUE",
+        /// Running, with nothing overdue.
+        Current "CURRENT",
+        /// Not repaid yet; the days overdue tell the rest.
+        Running "RUNNING",
+        /// Repaid in full.
+        Settled "SETTLED",
+        /// Written off.
+        WrittenOff "WRITTEN_OFF",
+        /// Sold to another creditor.
+        Sold "SOLD",
+        /// It should never have been reported.
+        ReportedInError "REPORTED_IN_ERROR",
+        /// Not a loan, such as a declined application: the row is skipped.
+        Skip "SKIP",
+    }
 }
 
 /// What a remark or a mark states.
@@ -97,14 +94,15 @@ pub(crate) enum Fact {
     Unsupported,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Grade {
-    Normal,
-    /// It fits a loan with arrears and one without.
-    Neutral,
-    Impaired,
-    /// Overdue, or given up.
-    Bad,
+named! {
+    pub(crate) Grade {
+        Normal "NORMAL",
+        /// It fits a loan with arrears and one without.
+        Neutral "NEUTRAL",
+        Impaired "IMPAIRED",
+        /// Overdue, or given up.
+        Bad "LOSS",
+    }
 }
 
 /// Whom a row is about.
@@ -120,18 +118,20 @@ pub(crate) enum Role {
 impl Field {
     /// The meanings of all fields' values.
     pub(crate) fn all_codes() -> Vec<&'static str> {
-        let mut codes: Vec<_> = Self::ALL.iter().flat_map(|it| it.codes()).collect();
-        codes.sort_unstable();
-        codes.dedup();
-        codes
+        Self::ALL
+            .into_iter()
+            .flat_map(Self::codes)
+            .sorted()
+            .dedup()
+            .collect()
     }
 
     /// The meanings that its values can have; none unless it is coded.
     pub(crate) fn codes(self) -> Vec<&'static str> {
         let mut codes = match self {
-            Self::Status => names(&Status::ALL),
+            Self::Status => Status::NAMES.to_vec(),
             Self::ClosedAt => vec![Status::Running.name()],
-            Self::Classification => [names(&GRADES), names(&Status::ALL)].concat(),
+            Self::Classification => [Grade::NAMES, Status::NAMES].concat(),
             Self::Role => names(&ROLES),
             Self::Measure => Measure::ALL.iter().map(|it| it.name()).collect(),
             Self::Kind => ActivityKind::ALL.iter().map(|it| it.name()).collect(),
@@ -166,27 +166,6 @@ impl Field {
     }
 }
 
-impl Status {
-    /// Every status with its name in a map.
-    pub const ALL: [(Self, &str); 8] = [
-        (Self::Overdue, "OVERDUE"),
-        (Self::Current, "CURRENT"),
-        (Self::Running, "RUNNING"),
-        (Self::Settled, "SETTLED"),
-        (Self::WrittenOff, "WRITTEN_OFF"),
-        (Self::Sold, "SOLD"),
-        (Self::ReportedInError, "REPORTED_IN_ERROR"),
-        (Self::Skip, "SKIP"),
-    ];
-
-    pub(crate) fn name(self) -> &'static str {
-        Self::ALL
-            .iter()
-            .find(|it| it.0 == self)
-            .map_or("", |it| it.1)
-    }
-}
-
 impl CodeMeaning {
     pub(crate) const fn of(code: &'static str) -> Self {
         Self { code, days: None }
@@ -196,7 +175,7 @@ impl CodeMeaning {
     pub(crate) fn is_valid(self) -> bool {
         use Status::{Overdue, Running, Sold, WrittenOff};
         matches!(
-            (by_name(&Status::ALL, self.code), self.days),
+            (Status::named(self.code), self.days),
             (_, None) | (Some(Overdue), Some(1..)) | (Some(Running | WrittenOff | Sold), _)
         )
     }
@@ -205,12 +184,12 @@ impl CodeMeaning {
 impl CellReading {
     pub(crate) fn of(meaning: CodeMeaning) -> Self {
         let code = meaning.code;
-        let status = by_name(&Status::ALL, meaning.code);
+        let status = Status::named(code);
         let reading = Self {
             meaning: Some(meaning),
             status,
             mark: by_name(&MARKS, code).or(by_name(&CURRENCIES, code)),
-            grade: by_name(&GRADES, code).or(status.map(Grade::of)),
+            grade: Grade::named(code).or(status.map(Grade::of)),
             role: by_name(&ROLES, code),
             measure: code.parse().ok(),
             kind: code.parse().ok(),
@@ -222,7 +201,7 @@ impl CellReading {
 
     /// A remark or a heading that gives its loans this status.
     pub(crate) fn of_remark(code: &'static str) -> Self {
-        let status = by_name(&Status::ALL, code);
+        let status = Status::named(code);
         Self {
             meaning: Some(CodeMeaning::of(code)),
             ..Self::default()
@@ -270,8 +249,8 @@ impl CellReading {
             Field::ClosedAt => matches!(self.status?, Status::Running | Status::Current)
                 .then_some(Status::Running.name())?,
             Field::Classification => match self.status {
-                None if self.says(Fact::Disposed) => name_of(&GRADES, &Grade::Bad)?,
-                None | Some(Status::Current) => name_of(&GRADES, &self.grade?)?,
+                None if self.says(Fact::Disposed) => Grade::Bad.name(),
+                None | Some(Status::Current) => self.grade?.name(),
                 Some(status) => status.name(),
             },
             Field::Role => name_of(&ROLES, &self.role?)?,
@@ -308,11 +287,8 @@ impl Grade {
 pub(crate) fn look_up(codes: &Codes, text: &str) -> Option<CodeMeaning> {
     codes.get(text).copied().or_else(|| {
         let key = plain(text);
-        let mut alike = codes
-            .iter()
-            .filter(|(it, _)| plain(it) == key)
-            .map(|(_, it)| *it);
-        alike.next().filter(|first| alike.all(|it| it == *first))
+        let alike = codes.iter().filter(|(it, _)| plain(it) == key);
+        alike.map(|(_, it)| *it).all_equal_value().ok()
     })
 }
 

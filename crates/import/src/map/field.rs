@@ -3,30 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
-macro_rules! named {
-    ($(#[$doc:meta])* $type:ident { $($(#[$own:meta])* $variant:ident $name:literal),+ $(,)? }) => {
-        $(#[$doc])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub(crate) enum $type { $($(#[$own])* $variant),+ }
-
-        impl $type {
-            pub(crate) const ALL: &[Self] = &[$(Self::$variant),+];
-
-            /// Its name in a map.
-            pub(crate) const fn name(self) -> &'static str {
-                match self { $(Self::$variant => $name),+ }
-            }
-
-            pub(crate) fn named(name: &str) -> Option<Self> {
-                Self::ALL.iter().copied().find(|it| it.name() == name)
-            }
-        }
-    };
-}
+use super::named::named;
 
 named! {
     /// What a cell holds. Identifiers are left to the `tables` crate.
-    Field {
+    pub(crate) Field {
         Loan "loan",
         CaseRef "case_ref",
         Contract "contract_no",
@@ -99,7 +80,7 @@ named! {
 
 named! {
     /// Narrows a field down. The reference on import maps says what each one changes.
-    Qualifier {
+    pub(crate) Qualifier {
         Days "days",
         Count "count",
         Mark "mark",
@@ -226,10 +207,9 @@ impl FromStr for Qualifiers {
                 Qualifier::named(name)
                     .map(|it| all.with(it))
                     .ok_or_else(|| {
-                        let names: Vec<_> = Qualifier::ALL.iter().map(|it| it.name()).collect();
                         format!(
                             "unknown qualifier {name:?}: expected one of {}",
-                            names.join(", ")
+                            Qualifier::NAMES.join(", ")
                         )
                     })
             })

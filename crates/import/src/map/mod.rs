@@ -4,6 +4,7 @@ pub(crate) mod code;
 mod column;
 pub(crate) mod field;
 pub(crate) mod kind;
+mod named;
 pub(crate) mod notation;
 mod parse;
 mod save;

@@ -4,7 +4,10 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use interlock_tables::{WrittenDate, Zone, english_month, is_currency_sign, written_dates};
+use interlock_tables::{
+    WrittenDate, Zone, english_month, is_currency_sign, is_digits, is_digits_or, leading_digits,
+    written_dates,
+};
 
 use crate::TermKind;
 use crate::map::SAME_UNIT;
@@ -138,12 +141,8 @@ impl Notation {
                 .map_or(it.is_currency, |it| *it == SAME_UNIT)
         };
         match Symbol::of(text).filter(is_plain) {
-            Some(Symbol {
-                digits,
-                is_negative: true,
-                ..
-            }) => format!("-{digits}").into(),
-            Some(Symbol { digits, .. }) => digits.into(),
+            Some(it) if it.is_negative => format!("-{}", it.digits).into(),
+            Some(it) => it.digits.into(),
             None => text.into(),
         }
     }
@@ -162,7 +161,7 @@ impl Notation {
 
     /// A number with a decimal point and without groups. One that fits only the other mark is read too.
     pub(crate) fn number<'a>(&self, text: &'a str) -> Cow<'a, str> {
-        if text.bytes().all(|it| it.is_ascii_digit()) {
+        if is_digits(text) {
             return text.into();
         }
         let plain = self.decimal_mark.and_then(|mark| {
@@ -179,10 +178,7 @@ impl<'a> Symbol<'a> {
     pub(crate) fn of(text: &'a str) -> Option<Self> {
         /// Longer texts are remarks.
         const MAX_LETTERS: [usize; 2] = [4, 8];
-        let start = text.find(|it: char| it.is_ascii_digit())?;
-        let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
-        let before = &text[..start];
-        let after = &text[end..];
+        let (before, digits, after) = around_digits(text)?;
         let is_fraction = before
             .strip_suffix(['.', ','])
             .is_some_and(|it| !it.ends_with(char::is_alphabetic));
@@ -192,7 +188,6 @@ impl<'a> Symbol<'a> {
 
         let [prefix, suffix] = [before, after].map(|it| it.replace([' ', '.', '-', '(', ')'], ""));
         let key = TermKind::Symbol.key(&format!("{prefix}{suffix}"));
-        let digits = &text[start..end];
         // These are read without a map.
         let is_yuan = key.contains(['元', '万']);
         let is_symbol = !key.is_empty()
@@ -204,9 +199,7 @@ impl<'a> Symbol<'a> {
                 .iter()
                 .zip(MAX_LETTERS)
                 .all(|(it, most)| it.chars().count() <= most)
-            && digits
-                .bytes()
-                .all(|it| it.is_ascii_digit() || b".,' ".contains(&it));
+            && is_digits_or(digits, ".,' ");
 
         is_symbol.then(|| Self {
             key,
@@ -221,7 +214,7 @@ impl<'a> Symbol<'a> {
 
 /// Whether a cell is a date whose month has a name that is not English, or a month such as `06/2026`.
 pub(crate) fn has_foreign_month(text: &str) -> bool {
-    let has_year_first = text.bytes().take_while(u8::is_ascii_digit).count() >= 4;
+    let has_year_first = leading_digits(text) >= 4;
     !has_year_first
         && (text.len() <= "06/2026".len() || text.contains(char::is_alphabetic))
         && written_dates(text).first().is_some_and(|it| {
@@ -239,7 +232,7 @@ pub(crate) fn is_foreign_date(text: &str) -> bool {
 
 /// The three parts of a number of six digits, if they could be those of a date in some order.
 fn pairs(text: &str) -> Option<[&str; 3]> {
-    if text.len() != 6 || !text.bytes().all(|it| it.is_ascii_digit()) {
+    if text.len() != 6 || !is_digits(text) {
         return None;
     }
     let pairs = [&text[..2], &text[2..4], &text[4..]];
@@ -284,19 +277,13 @@ fn with_plain_time(date: String) -> String {
 
 /// Whether a text is a bare number of several characters, and so no mark such as `1`.
 pub(crate) fn is_figure(text: &str) -> bool {
-    text.len() > 1
-        && text.starts_with(|it: char| it.is_ascii_digit())
-        && text
-            .bytes()
-            .all(|it| it.is_ascii_digit() || b",.".contains(&it))
+    text.len() > 1 && text.starts_with(|it: char| it.is_ascii_digit()) && is_digits_or(text, ",.")
 }
 
 /// Whether a text is only a number whose thousands are grouped.
 pub(crate) fn is_grouped_number(text: &str) -> bool {
     let digits = Symbol::of(text).map_or(text, |it| it.digits);
-    digits
-        .bytes()
-        .all(|it| it.is_ascii_digit() || b".,".contains(&it))
+    is_digits_or(digits, ".,")
         && ['.', ',']
             .into_iter()
             .filter_map(|it| with_point(digits, it))
@@ -321,7 +308,7 @@ impl DateOrder {
             (second, first)
         };
         let rest = parts.next()?;
-        let (year, time) = rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count());
+        let (year, time) = rest.split_at(leading_digits(rest));
         let century = match year.len() {
             4 => "",
             2 if year < PIVOT => "20",
@@ -333,13 +320,17 @@ impl DateOrder {
     }
 }
 
-/// Rewrites a number whose decimal mark is `mark`. Its sign and currency stay. Groups may be Indian.
-fn with_point(text: &str, mark: char) -> Option<String> {
+/// Splits a text before its first digit and after its last.
+fn around_digits(text: &str) -> Option<(&str, &str, &str)> {
     let start = text.find(|it: char| it.is_ascii_digit())?;
     let end = text.rfind(|it: char| it.is_ascii_digit())? + 1;
-    let (whole, fraction) = text[start..end]
-        .split_once(mark)
-        .unwrap_or((&text[start..end], ""));
+    Some((&text[..start], &text[start..end], &text[end..]))
+}
+
+/// Rewrites a number whose decimal mark is `mark`. Its sign and currency stay. Groups may be Indian.
+fn with_point(text: &str, mark: char) -> Option<String> {
+    let (before, digits, after) = around_digits(text)?;
+    let (whole, fraction) = digits.split_once(mark).unwrap_or((digits, ""));
     let groups: Vec<_> = whole
         .split(['.', ',', ' ', '\'', '\u{a0}', '\u{202f}'])
         .collect();
@@ -354,12 +345,8 @@ fn with_point(text: &str, mark: char) -> Option<String> {
     };
     let whole = groups.concat();
     let point = if fraction.is_empty() { "" } else { "." };
-    (is_grouped
-        && whole
-            .bytes()
-            .chain(fraction.bytes())
-            .all(|it| it.is_ascii_digit()))
-    .then(|| [&text[..start], &whole, point, fraction, &text[end..]].concat())
+    (is_grouped && is_digits(&whole) && is_digits(fraction))
+        .then(|| [before, &whole, point, fraction, after].concat())
 }
 
 impl NotationSamples {

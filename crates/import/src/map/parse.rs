@@ -12,7 +12,9 @@ use crate::map::field::{Field, Qualifier, Qualifiers, field_of};
 use crate::map::notation::Unit;
 use crate::{CodeMeaning, Error};
 
-type Entries = BTreeMap<String, Spanned<Value>>;
+/// A value with its place in the text.
+type Written = Spanned<Value>;
+type Entries = BTreeMap<String, Written>;
 /// Where in the text something is wrong, and what.
 type Mistake = (usize, String);
 
@@ -27,16 +29,16 @@ struct Document {
     #[serde(deserialize_with = "read_zone")]
     time_zone: Option<Zone>,
     read_hidden_rows: bool,
-    date_format: Option<Spanned<Value>>,
-    decimal_mark: Option<Spanned<Value>>,
-    amount_unit: Option<Spanned<Value>>,
-    days_apply_to: Option<Spanned<Value>>,
-    caption_date: Option<Spanned<Value>>,
-    days_since: Option<Spanned<Value>>,
-    zero_days: Option<Spanned<Value>>,
-    running_loans: Option<Spanned<Value>>,
-    complete_list: Option<Spanned<Value>>,
-    applied_measure: Option<Spanned<Value>>,
+    date_format: Option<Written>,
+    decimal_mark: Option<Written>,
+    amount_unit: Option<Written>,
+    days_apply_to: Option<Written>,
+    caption_date: Option<Written>,
+    days_since: Option<Written>,
+    zero_days: Option<Written>,
+    running_loans: Option<Written>,
+    complete_list: Option<Written>,
+    applied_measure: Option<Written>,
     #[serde(deserialize_with = "names")]
     ignore: Vec<String>,
     columns: Entries,
@@ -83,17 +85,16 @@ impl Map {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             let advice = if text[before.len()..].split(['\r', '\n']).next().is_some_and(|it| !it.is_ascii()) {
  ": put Chinese text in straight quotation marks, and use only ASCII spaces and punctuation outside them" } else { "" };
-            let line = before.matches('\n').count() as u64 + 1;
-            Error::in_map(file, line, format!("{}{advice}", error.message()))
+            Error::in_map(file, line_at(text, before.len()), format!("{}{advice}", error.message()))
         })?;
-        document.into_map().map_err(|(at, message)| {
-            Error::in_map(
-                file,
-                text.get(..at).unwrap_or_default().matches('\n').count() as u64 + 1,
-                message,
-            )
-        })
+        document
+            .into_map()
+            .map_err(|(at, message)| Error::in_map(file, line_at(text, at), message))
     }
+}
+
+fn line_at(text: &str, at: usize) -> u64 {
+    text.get(..at).unwrap_or_default().matches('\n').count() as u64 + 1
 }
 
 /// Refuses a text that would take too much memory to parse.
@@ -191,7 +192,7 @@ impl Guessed {
         let is_guess =
             |key: &str, value: &str| self.fingerprints.contains(&fingerprint(key, value));
         for (key, value) in &self.settings {
-            let setting = Setting::ALL.into_iter().find(|it| it.name() == key);
+            let setting = Setting::named(key);
             let setting =
                 setting.ok_or_else(|| (value.span().start, format!("unknown field `{key}`")))?;
             let value = setting_value(setting, value)?;
@@ -257,7 +258,7 @@ fn check_entries(map: &Map) -> Result<(), String> {
     Ok(())
 }
 
-fn text_of(value: &Spanned<Value>) -> String {
+fn text_of(value: &Written) -> String {
     value
         .get_ref()
         .as_str()
@@ -278,7 +279,7 @@ fn choice(text: &str, choices: &[&'static str]) -> Result<&'static str, String> 
     })
 }
 
-fn setting_value(setting: Setting, value: &Spanned<Value>) -> Result<String, Mistake> {
+fn setting_value(setting: Setting, value: &Written) -> Result<String, Mistake> {
     choice(&text_of(value), setting.choices())
         .map(str::to_owned)
         .or_else(|_| checked(value, |it| setting.check(it)))
@@ -286,7 +287,7 @@ fn setting_value(setting: Setting, value: &Spanned<Value>) -> Result<String, Mis
 
 /// The text of a string or a number that passes a check.
 fn checked<T>(
-    value: &Spanned<Value>,
+    value: &Written,
     check: impl Fn(&str) -> Result<T, String>,
 ) -> Result<String, Mistake> {
     let text = text_of(value);
@@ -296,9 +297,8 @@ fn checked<T>(
 }
 
 fn codes(entries: Entries, choices: &[&'static str]) -> Result<Codes, Mistake> {
-    let read = |value: &Spanned<Value>| {
-        meaning(value.get_ref(), choices).map_err(|it| (value.span().start, it))
-    };
+    let read =
+        |value: &Written| meaning(value.get_ref(), choices).map_err(|it| (value.span().start, it));
     entries
         .into_iter()
         .map(|(text, value)| Ok((text, read(&value)?)))

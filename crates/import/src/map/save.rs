@@ -145,9 +145,7 @@ impl Map {
             "sheet" | "sheets" => old.sheets == self.sheets,
             "time_zone" => old.time_zone == self.time_zone,
             "read_hidden_rows" => old.read_hidden_rows == self.read_hidden_rows,
-            _ => Setting::ALL
-                .into_iter()
-                .all(|it| it.name() != key || old.setting(it) == self.setting(it)),
+            _ => Setting::named(key).is_none_or(|it| old.setting(it) == self.setting(it)),
         });
 
         let root = document.as_item_mut();
@@ -364,12 +362,13 @@ fn written(CodeMeaning { code, days }: CodeMeaning) -> Value {
 fn with_questions(mut document: DocumentMut, questions: &[ToDo]) -> String {
     let mut top = String::new();
     for entry in questions {
-        let text = &entry.text;
-        let comment = match (&entry.line, &entry.hint) {
-            (line, hint) if line.is_empty() => format!("{TO_DO}{text}\n{ANSWER}{hint}."),
-            (line, hint) => {
-                format!("{TO_DO}{text}\n{ANSWER}remove the # below, and {hint}.\n# {line}")
-            }
+        let ToDo {
+            text, line, hint, ..
+        } = entry;
+        let comment = if line.is_empty() {
+            format!("{TO_DO}{text}\n{ANSWER}{hint}.")
+        } else {
+            format!("{TO_DO}{text}\n{ANSWER}remove the # below, and {hint}.\n# {line}")
         };
 
         let path: Vec<_> = entry.path.iter().map(String::as_str).collect();

@@ -3,35 +3,37 @@
 use interlock_record::Measure;
 use interlock_types::loans::is_list_name;
 
+use super::named::named;
 use super::{Map, TermKind};
 use crate::map::notation::{DateOrder, Notation, Unit};
 
 /// In place of a list's name, says that the list is not complete.
 pub(crate) const NOT_COMPLETE: &str = "no";
 
-/// A setting that a file cannot always settle by itself.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Setting {
-    /// The order of year, month and day. Dates with the year first are always read.
-    DateFormat,
-    /// A point or a comma.
-    DecimalMark,
-    /// How much of the node's currency an amount of 1 is.
-    AmountUnit,
-    /// Whether loans that have ended keep a count of days that no longer applies.
-    DaysApplyTo,
-    /// Which of the dates above the header is that of the list.
-    CaptionDate,
-    /// Which date the days overdue are counted from, if no column counts them.
-    DaysSince,
-    /// What an overdue amount means on a loan that is 0 days overdue.
-    ZeroDays,
-    /// Whether other members count the running loans, unless the import says so itself.
-    RunningLoans,
-    /// The name of a list that has every outstanding loan of its kind.
-    CompleteList,
-    /// The applied measure of the loans in arrears whose rows give none.
-    AppliedMeasure,
+named! {
+    /// A setting that a file cannot always settle by itself.
+    pub Setting {
+        /// The order of year, month and day. Dates with the year first are always read.
+        DateFormat "date_format",
+        /// A point or a comma.
+        DecimalMark "decimal_mark",
+        /// How much of the node's currency an amount of 1 is.
+        AmountUnit "amount_unit",
+        /// Whether loans that have ended keep a count of days that no longer applies.
+        DaysApplyTo "days_apply_to",
+        /// Which of the dates above the header is that of the list.
+        CaptionDate "caption_date",
+        /// Which date the days overdue are counted from, if no column counts them.
+        DaysSince "days_since",
+        /// What an overdue amount means on a loan that is 0 days overdue.
+        ZeroDays "zero_days",
+        /// Whether other members count the running loans, unless the import says so itself.
+        RunningLoans "running_loans",
+        /// The name of a list that has every outstanding loan of its kind.
+        CompleteList "complete_list",
+        /// The applied measure of the loans in arrears whose rows give none.
+        AppliedMeasure "applied_measure",
+    }
 }
 
 /// Whether other members count a lender's running loans.
@@ -44,35 +46,6 @@ pub enum Sharing {
 }
 
 impl Setting {
-    pub(crate) const ALL: [Self; 10] = [
-        Self::DateFormat,
-        Self::DecimalMark,
-        Self::AmountUnit,
-        Self::DaysApplyTo,
-        Self::CaptionDate,
-        Self::DaysSince,
-        Self::ZeroDays,
-        Self::RunningLoans,
-        Self::CompleteList,
-        Self::AppliedMeasure,
-    ];
-
-    /// Its key in a map.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::DateFormat => "date_format",
-            Self::DecimalMark => "decimal_mark",
-            Self::AmountUnit => "amount_unit",
-            Self::DaysApplyTo => "days_apply_to",
-            Self::CaptionDate => "caption_date",
-            Self::DaysSince => "days_since",
-            Self::ZeroDays => "zero_days",
-            Self::RunningLoans => "running_loans",
-            Self::CompleteList => "complete_list",
-            Self::AppliedMeasure => "applied_measure",
-        }
-    }
-
     /// Its usual values.
     pub const fn choices(self) -> &'static [&'static str] {
         match self {
@@ -204,6 +177,7 @@ impl Map {
         self.settings.remove(&setting);
     }
 
+    /// Whether the days overdue apply only to running loans, and are ignored for those that have ended.
     pub(crate) fn has_days_of_running_loans(&self) -> bool {
         self.setting(Setting::DaysApplyTo) == Some("running")
     }

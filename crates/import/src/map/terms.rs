@@ -1,8 +1,9 @@
 //! The words of a file that are neither titles nor codes, and what a map can say about them.
 
-use interlock_tables::{composed, undated, wording};
+use interlock_tables::{composed, leading_digits, undated, wording};
 
 use super::Map;
+use super::named::named;
 
 /// A caption that says nothing about its rows.
 pub(crate) const NEUTRAL: &str = "NEUTRAL";
@@ -11,29 +12,19 @@ pub(crate) const SHEET: &str = "sheet ";
 /// A symbol that does not change its number.
 pub(crate) const SAME_UNIT: &str = "SAME_UNIT";
 
-/// A kind of word that has its own table in a map.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum TermKind {
-    /// The name of a month.
-    Month,
-    /// The wording of a caption, a note, a heading or a sheet's name.
-    Caption,
-    /// A currency sign or a word beside a number.
-    Symbol,
+named! {
+    /// A kind of word that has its own table in a map. Its name is that of the table.
+    pub TermKind {
+        /// The name of a month.
+        Month "months",
+        /// The wording of a caption, a note, a heading or a sheet's name.
+        Caption "captions",
+        /// A currency sign or a word beside a number.
+        Symbol "symbols",
+    }
 }
 
 impl TermKind {
-    pub(crate) const ALL: [Self; 3] = [Self::Month, Self::Caption, Self::Symbol];
-
-    /// Its table in a map.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Month => "months",
-            Self::Caption => "captions",
-            Self::Symbol => "symbols",
-        }
-    }
-
     /// What such a term can mean.
     pub const fn choices(self) -> &'static [&'static str] {
         match self {
@@ -111,7 +102,7 @@ impl Map {
         let precedes_day = |word: &str| {
             text.split_once(word).is_some_and(|(_, rest)| {
                 let rest = rest.trim_start_matches([',', ' ']);
-                (1..=2).contains(&rest.bytes().take_while(u8::is_ascii_digit).count())
+                (1..=2).contains(&leading_digits(rest))
             })
         };
 

@@ -59,20 +59,17 @@ pub(crate) fn identifiers(
         place,
     }) = preferred
     {
-        let written = clean(row.cells().nth(*place).unwrap_or_default());
+        let written = clean(row.cell(*place));
         warnings.extend(check_country(row, &plain_number(written.into_owned()))?);
     }
 
     for cell in cells {
         if are_others_optional && !is_valid(&cell) {
-            let title = &row.titles()[cell.place];
-            let cause = cause!(LeftOut);
-            warnings.push(cause.under(title.as_str()));
+            warnings.push(cause!(LeftOut).under(row.titles()[cell.place].as_str()));
             continue;
         }
         if cell.id_type == IdType::IdNumber && may_be_misplaced(row, cell.place) {
-            let cause = cause!(MisplacedNumber);
-            warnings.push(cause.under("ID_NUMBER"));
+            warnings.push(cause!(MisplacedNumber).under("ID_NUMBER"));
         }
         let identifier = (cell.id_type, cell.value?);
         if !identifiers.contains(&identifier) {
@@ -88,10 +85,7 @@ pub(crate) fn check_rounding(row: &Row<'_>, usage: IdentifierUse) -> Result<Opti
     let cell = row
         .identifier_cells()
         .find(|it| it.id_type == IdType::IdNumber);
-    let number = clean(
-        cell.and_then(|it| row.cells().nth(it.place))
-            .unwrap_or_default(),
-    );
+    let number = clean(cell.map_or_default(|it| row.cell(it.place)));
     if !ends_in_zeros(&number) {
         return Ok(None);
     }
@@ -146,7 +140,7 @@ fn may_be_misplaced(row: &Row<'_>, place: usize) -> bool {
     if row.country.has_distinctive_numbers() || !row.country.has_scheme() {
         return false;
     }
-    let written = clean(row.cells().nth(place).unwrap_or_default());
+    let written = clean(row.cell(place));
     let number = plain_number(written.to_string());
     written.contains(',')
         || written.ends_with(".00")

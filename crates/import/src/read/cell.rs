@@ -7,8 +7,8 @@ use std::sync::Arc;
 use interlock_i18n::Message;
 use interlock_record::Time;
 use interlock_tables::{
-    Cause, Detail, MomentError, Place, cause, is_no_date, mask_identifiers, moment, month,
-    whole_number,
+    Cause, Detail, MomentError, Place, cause, has_digit, is_digits, is_no_date, mask_identifiers,
+    moment, month, whole_number,
 };
 
 use crate::map::code::{CellReading, Fact};
@@ -137,7 +137,6 @@ impl<'a> Cell<'a> {
 
     /// Whether it holds what its field does. The other methods take a cell that does not for an empty one.
     pub(super) fn is_readable(&self) -> bool {
-        let has_digit = || self.text.contains(|it: char| it.is_ascii_digit());
         match self.field() {
             _ if self.reading.meaning.is_some() => true,
             Field::ListDay | Field::ListMonth | Field::ReportDate => {
@@ -155,9 +154,9 @@ impl<'a> Cell<'a> {
                 self.amount().is_some()
                     || self.is_negative()
                     || self.symbol().is_some()
-                    || (self.text.ends_with('-') && !has_digit())
+                    || (self.text.ends_with('-') && !has_digit(self.text))
             }
-            Field::Owed => has_digit() || self.is(Qualifier::Mark),
+            Field::Owed => has_digit(self.text) || self.is(Qualifier::Mark),
             _ => true,
         }
     }
@@ -196,7 +195,7 @@ impl<'a> Cell<'a> {
         let number = text.trim_end_matches('万');
         let digits = number.trim_start_matches(['-', '(']).trim_end_matches(')');
         let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
-        if !fraction.bytes().all(|it| it.is_ascii_digit()) {
+        if !is_digits(fraction) {
             return None;
         }
         let whole = if whole.is_empty() && !fraction.is_empty() {

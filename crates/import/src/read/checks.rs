@@ -136,7 +136,7 @@ fn after<'a>(
     cell: &Cell<'a>,
 ) -> Result<(Status, Cell<'a>), Cause> {
     use Status::{Current, Settled, Sold, WrittenOff};
-    let why = match (status.as_ref().map(|it| it.0), event) {
+    let why = match (status.map(|it| it.0), event) {
         (Some(Settled), Sold | WrittenOff) | (Some(Sold | WrittenOff), Settled) => {
             msg!(contradiction_disposed)
         }

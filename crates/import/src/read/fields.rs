@@ -32,7 +32,15 @@ impl<'a> Fields<'a> {
         self.cells.iter().filter(move |it| it.field() == field)
     }
 
-    /// The first of them that says yes.
+    /// The cells of several fields, one field after the other.
+    pub(crate) fn all_of<const N: usize>(
+        &self,
+        fields: [Field; N],
+    ) -> impl Iterator<Item = &Cell<'a>> + Clone {
+        fields.into_iter().flat_map(|it| self.all(it))
+    }
+
+    /// The first cell of a field that says yes.
     pub(crate) fn marked(&self, field: Field) -> Option<&Cell<'a>> {
         self.all(field).find(|it| it.reading.mark == Some(true))
     }
@@ -47,6 +55,14 @@ impl<'a> Fields<'a> {
 
     pub(crate) fn value(&self, field: Field) -> Result<Option<String>, Cause> {
         Ok(self.get(field)?.map(|it| it.text.to_owned()))
+    }
+
+    /// The number in this field, or else that of the contract.
+    pub(crate) fn number(&self, field: Field) -> Result<String, Cause> {
+        match self.value(field)? {
+            Some(number) => Ok(number),
+            None => self.value(Field::Contract)?.ok_or_else(|| cause!(NoNumber)),
+        }
     }
 
     pub(crate) fn date(&self, field: Field) -> Result<Stated<'a, Time>, Cause> {
@@ -65,8 +81,7 @@ impl<'a> Fields<'a> {
                     Some(DateOrder::DayFirst) => cause!(BadDayFirstDate),
                     Some(DateOrder::MonthFirst) => cause!(BadMonthFirstDate),
                 };
-                let text = in_quotes(&super::mask_caption(cell.text));
-                cause.got(text)
+                cause.got(in_quotes(&super::mask_caption(cell.text)))
             }
         };
         Err(cause.under(name))

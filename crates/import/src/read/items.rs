@@ -90,10 +90,9 @@ impl<T> Items<T> {
     /// Adds a row, or says why it cannot be stored.
     pub(crate) fn push(&mut self, row: RowId, text: &Text, data: T) -> Result<(), Cause> {
         let mut bytes = Vec::with_capacity(128);
-        put(&mut bytes, text.key.as_bytes())?;
-        put(&mut bytes, text.note.as_bytes())?;
-        put(&mut bytes, text.buyer.as_bytes())?;
-        put(&mut bytes, text.application.as_bytes())?;
+        for field in [&text.key, &text.note, &text.buyer, &text.application] {
+            put(&mut bytes, field.as_bytes())?;
+        }
         for (id_type, value) in &text.identifiers {
             let packed = pack(value);
             bytes.push(id_type.number() | packed.as_ref().map_or(0, |_| PACKED));
@@ -154,10 +153,8 @@ impl<T> Items<T> {
 
     pub(crate) fn text(&self, id: ItemId) -> Text {
         let mut bytes = self.bytes(id);
-        let key = as_text(take(&mut bytes)).to_owned();
-        let note = as_text(take(&mut bytes)).to_owned();
-        let buyer = as_text(take(&mut bytes)).to_owned();
-        let application = as_text(take(&mut bytes)).to_owned();
+        let [key, note, buyer, application] =
+            std::array::from_fn(|_| as_text(take(&mut bytes)).to_owned());
         let mut identifiers = Vec::new();
         while let [tag, rest @ ..] = bytes
             && let Some(id_type) = IdType::from_number((tag & !PACKED).into())

@@ -130,6 +130,11 @@ impl Mapping {
         self.sheet.map_or(&[], |it| &self.sheets[it].1)
     }
 
+    /// The cells of the current row.
+    fn cells(&self) -> impl Iterator<Item = Cell<'_>> {
+        self.current().iter().flat_map(Column::cells)
+    }
+
     /// Moves on to a row.
     pub(crate) fn load(&mut self, row: &Row<'_>) {
         let Some(sheet) = self
@@ -147,9 +152,8 @@ impl Mapping {
             self.sheet = Some(sheet);
             self.read_names(row);
         }
-        let mut cells = row.cells();
         for (index, column) in self.sheets[sheet].1.iter_mut().enumerate() {
-            column.load(row, index, cells.next().unwrap_or_default());
+            column.load(row, index);
         }
 
         // Unless another cell shows the sale, the buyer's decides it, and an unknown word may mean no.
@@ -203,13 +207,9 @@ impl Mapping {
                 code.line = code.line.min(row.line);
                 has_new_code |= code.rows == 1;
             } else if !column.value.text.is_empty()
-                && let Some(label) = &column.label
+                && let Some(cell) = column.cells().next()
             {
-                let cell = Cell {
-                    text: &column.value.text,
-                    reading: &column.value.reading,
-                    label,
-                };
+                let field = cell.field();
                 let place = (column.place.name.as_str(), row.line);
                 if let Some(Formatted::Scaled(format)) = row.formatted_at(index)
                     && cell.is_sum()
@@ -218,12 +218,12 @@ impl Mapping {
                     let cause = || cause!(ScaledTwice, format).under(cell.title());
                     self.scaled_twice.get_or_insert_with(|| (row.line, cause()));
                 }
-                if cell.is_sum() || label.field.is_days() {
+                if cell.is_sum() || field.is_days() {
                     self.numbers.add_number(cell.text, place);
                     self.cell_terms.add_number(&cell, row.line);
-                } else if label.field.is_date() || label.field.is_event() {
+                } else if field.is_date() || field.is_event() {
                     self.dates.add_date(cell.text, place);
-                    if label.field.is_date() && label.field != Field::ListMonth {
+                    if field.is_date() && field != Field::ListMonth {
                         self.dates.add_compact_date(cell.text, place);
                     }
                     self.cell_terms.add_date(&cell, row.line);
@@ -232,15 +232,12 @@ impl Mapping {
         }
 
         if self.days_after_repayment.is_none() && self.is_repaid() {
-            let mut days = self.current().iter().flat_map(Column::cells);
-            let late = days.find(|it| it.field().is_days() && it.has_figure());
-            drop(days);
-            self.days_after_repayment = late.map(|it| it.to_string());
+            let is_late = |it: &Cell<'_>| it.field().is_days() && it.has_figure();
+            let late = self.cells().find(is_late).map(|it| it.to_string());
+            self.days_after_repayment = late;
         }
         if self.due_instalment.is_none() && !self.is_repaid() {
-            let cells = self.current().iter().flat_map(Column::cells);
-            let amount = due_instalment(cells).map(|it| it.to_string());
-            self.due_instalment = amount;
+            self.due_instalment = due_instalment(self.cells()).map(|it| it.to_string());
         }
         has_new_code
     }
@@ -261,7 +258,7 @@ impl Mapping {
     pub(crate) fn fields<'a>(&'a self, row: &Row<'a>) -> Fields<'a> {
         let columns = self.current();
         let mut cells = Vec::with_capacity(2 * columns.len());
-        cells.extend(columns.iter().flat_map(Column::cells));
+        cells.extend(self.cells());
         cells.extend(self.names.iter().map(|(label, text, reading)| Cell {
             text,
             reading,
@@ -288,23 +285,34 @@ impl Mapping {
 
     fn read_names(&mut self, row: &Row<'_>) {
         self.caption_day = self.captions.day_of(row.sheet, &self.map);
-        let mut names = Vec::new();
+        self.names.clear();
+        if self.kind == Kind::Customers {
+            return;
+        }
+
+        let mut add = |field, title: &str, text: &str, reading| {
+            let label = Label {
+                field,
+                qualifiers: Qualifiers::default(),
+                unit: None,
+                notation: self.map.notation(),
+                title: Title(title.into()),
+            };
+            self.names.push((label, text.to_owned(), reading));
+        };
         let stated = |wording: &str| self.map.term(TermKind::Caption, wording);
         let subject = |wording: &str| {
             let found = SUBJECTS.iter().find(|it| Some(it.1) == stated(wording));
             found.map(|it| it.0)
         };
 
-        for text in self.headings.iter().map(String::as_str) {
+        for text in &self.headings {
             let wording = self.map.wording(text);
             let remark = stated(&wording).map_or_default(CellReading::of_remark);
-            let others = subject(&wording).filter(|it| *it == Field::OthersList);
-            names.extend(
-                [Field::Remark]
-                    .into_iter()
-                    .chain(others)
-                    .map(|it| (it, "the heading", text, remark)),
-            );
+            add(Field::Remark, "the heading", text, remark);
+            if subject(&wording) == Some(Field::OthersList) {
+                add(Field::OthersList, "the heading", text, remark);
+            }
         }
 
         for (position, title) in [
@@ -316,29 +324,11 @@ impl Mapping {
                 .all
                 .iter()
                 .filter(|it| (it.position, it.sheet.as_deref()) == (position, row.sheet));
-            names.extend(own.filter_map(|it| {
-                Some((
-                    subject(&it.wording)?,
-                    title,
-                    &*it.text,
-                    CellReading::default(),
-                ))
-            }));
-        }
-
-        self.names.clear();
-        if self.kind == Kind::Customers {
-            return;
-        }
-        for (field, title, text, reading) in names {
-            let label = Label {
-                field,
-                qualifiers: Qualifiers::default(),
-                unit: None,
-                notation: self.map.notation(),
-                title: Title(title.into()),
-            };
-            self.names.push((label, text.to_owned(), reading));
+            for caption in own {
+                if let Some(field) = subject(&caption.wording) {
+                    add(field, title, &caption.text, CellReading::default());
+                }
+            }
         }
     }
 

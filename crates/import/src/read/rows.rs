@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_i18n::{Message, msg};
 use interlock_tables::{Cause, CauseKind, Causes};
+use itertools::Itertools as _;
 use serde::{Serialize, Serializer};
 
 /// What happens to a row. In a plan, this is what would happen.
@@ -91,12 +92,10 @@ impl Rows {
     pub fn remarks(&self) -> Vec<Remark<'_>> {
         let mut remarks = Vec::new();
         let mut places = BTreeMap::new();
-        let mut warnings: Vec<_> = self.warnings.iter().collect();
-        warnings.sort_by_key(|it| it.0);
-        let mut warnings = warnings.into_iter().peekable();
+        let mut warnings = self.warnings.iter().sorted_by_key(|it| it.0).peekable();
         for (row, Entry { line, cause, fate }) in (0..).zip(self.entries.iter().copied()) {
             let is_used = matches!(fate, RowOutcome::Applied | RowOutcome::Unchanged);
-            let mut own = std::iter::from_fn(|| warnings.next_if(|it| it.0 == row));
+            let mut own = warnings.peeking_take_while(|it| it.0 == row);
             if !is_used {
                 // Skip this row's warnings, so that those of later rows are reached.
                 own.by_ref().for_each(drop);
@@ -155,10 +154,10 @@ impl Rows {
         self.warnings.push((row, number));
     }
 
-    /// Changes a row's fate, unless it has that fate already: then its cause stays.
-    pub(crate) fn confirm(&mut self, row: RowId, fate: RowOutcome, cause: &Cause) {
-        if self.fate(row) != fate {
-            self.set(row, fate, cause);
+    /// Marks a row as applied. If it is applied already, its cause stays.
+    pub(crate) fn confirm(&mut self, row: RowId) {
+        if self.fate(row) != RowOutcome::Applied {
+            self.set(row, RowOutcome::Applied, &Cause::NONE);
         }
     }
 
@@ -184,14 +183,14 @@ impl Rows {
     pub(crate) fn name(&self, rows: impl ExactSizeIterator<Item = RowId>) -> Message {
         const MAX_NAMED: usize = 5;
         let count = rows.len();
-        let lines = rows.take(MAX_NAMED).map(|row| {
+        let mut lines = rows.take(MAX_NAMED).map(|row| {
             let line = self.entries[row as usize].line;
             match self.sheet(row) {
                 Some(sheet) if self.sheets.len() > 1 => format!("{sheet}!{line}"),
                 _ => line.to_string(),
             }
         });
-        let lines = lines.collect::<Vec<_>>().join(", ");
+        let lines = lines.join(", ");
         match count {
             1 => msg!(named_line, lines),
             2..=MAX_NAMED => msg!(named_lines, lines),

@@ -5,8 +5,9 @@ use std::fs::File;
 use std::io::{Cursor, Read, Seek};
 use std::sync::Arc;
 
+use bytes::Bytes;
 use interlock_i18n::msg;
-use interlock_tables::{Checks, Column, Limits, Options, Outline, Remedy, Table, Zone, cause};
+use interlock_tables::{Checks, Column, Limits, Options, Outline, Remedy, Table, Zone};
 
 use crate::{Error, Map, NodeContext};
 
@@ -25,15 +26,12 @@ pub struct Source {
 #[derive(Clone)]
 enum Content {
     File(Arc<File>),
-    Bytes(SharedBytes),
+    Bytes(Bytes),
 }
 
 pub(crate) trait Stream: Read + Seek + Send {}
 
 impl<T: Read + Seek + Send> Stream for T {}
-
-#[derive(Clone)]
-struct SharedBytes(Arc<Vec<u8>>);
 
 impl Source {
     /// A regular file, which is streamed; `name` is for messages.
@@ -50,7 +48,7 @@ impl Source {
     pub fn bytes(name: impl Into<String>, bytes: Vec<u8>, node: NodeContext) -> Self {
         Self {
             name: name.into(),
-            content: Content::Bytes(SharedBytes(Arc::new(bytes))),
+            content: Content::Bytes(bytes.into()),
             limits: Limits::default(),
             node,
         }
@@ -128,19 +126,13 @@ impl Source {
             Content::Bytes(bytes) => Box::new(Cursor::new(bytes.clone())),
             Content::File(file) => {
                 let again = file.try_clone().and_then(|mut it| it.rewind().map(|()| it));
-                Box::new(again.map_err(|error| self.unreadable(&error))?)
+                Box::new(again.map_err(|error| self.unreadable(error))?)
             }
         })
     }
 
-    pub(crate) fn unreadable(&self, error: &std::io::Error) -> Error {
-        Error::at(&self.name, 1, cause!(Unreadable, error))
-    }
-}
-
-impl AsRef<[u8]> for SharedBytes {
-    fn as_ref(&self) -> &[u8] {
-        &self.0
+    pub(crate) fn unreadable(&self, error: std::io::Error) -> Error {
+        Error::at(&self.name, 1, error.into())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use interlock_i18n::msg;
 use interlock_record::{Span, Time};
-use interlock_tables::{Cause, Detail, Place, cause};
+use interlock_tables::{Cause, Detail, Place, cause, digit_count};
 use unicode_normalization::char::is_combining_mark;
 
 use crate::Status;
@@ -14,14 +14,6 @@ pub(crate) const DAY: Span = Span::from_days(1);
 pub(crate) const LONGEST_DAY: Span = Span::from_secs(25 * 3_600);
 /// A longer value is free text.
 pub(crate) const MAX_CODE_CHARS: usize = 64;
-
-/// The cells of a row that say whether its loan has ended.
-#[derive(Debug)]
-pub(crate) struct Ending<'a> {
-    pub status: Stated<'a, Status>,
-    pub granted_at: Stated<'a, Time>,
-    pub closed_at: Stated<'a, Time>,
-}
 
 impl<'a> Fields<'a> {
     /// What the status column says.
@@ -47,39 +39,38 @@ impl<'a> Fields<'a> {
     }
 }
 
-impl<'a> Ending<'a> {
-    /// The status that the cells agree on. Repayments after `until` have not happened yet.
-    pub(crate) fn status(&self, until: Time) -> Result<Stated<'a, Status>, Cause> {
-        let Some((closed_at, closed)) = &self.closed_at else {
-            return Ok(self.status);
-        };
-        // A date without a time stands for its whole day.
-        if let Some((_, granted)) = self
-            .granted_at
-            .as_ref()
-            .filter(|it| closed_at.plus(DAY) <= it.0)
-        {
-            return Err(contradiction(
-                closed,
-                granted,
-                &msg!(contradiction_repaid_before_loan),
-            ));
-        }
-        let (cell, why) = match (&self.status, *closed_at <= until) {
-            (None, true) => return Ok(Some((Status::Settled, *closed))),
-            (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => {
-                (cell, msg!(contradiction_running_but_closed))
-            }
-            (Some((Status::Settled, cell)), false) => (cell, msg!(contradiction_repaid_but_open)),
-            (status, _) => return Ok(*status),
-        };
-        Err(contradiction(cell, closed, &why))
+/// The status that these cells agree on. Repayments after `until` have not happened yet.
+pub(crate) fn agreed_status<'a>(
+    status: Stated<'a, Status>,
+    granted_at: Stated<'a, Time>,
+    closed_at: Stated<'a, Time>,
+    until: Time,
+) -> Result<Stated<'a, Status>, Cause> {
+    let Some((closed_at, closed)) = closed_at else {
+        return Ok(status);
+    };
+    // A date without a time stands for its whole day.
+    if let Some((_, granted)) = granted_at.filter(|it| closed_at.plus(DAY) <= it.0) {
+        return Err(contradiction(
+            &closed,
+            &granted,
+            &msg!(contradiction_repaid_before_loan),
+        ));
     }
+    let (cell, why) = match (status, closed_at <= until) {
+        (None, true) => return Ok(Some((Status::Settled, closed))),
+        (Some((Status::Running | Status::Current | Status::Overdue, cell)), true) => {
+            (cell, msg!(contradiction_running_but_closed))
+        }
+        (Some((Status::Settled, cell)), false) => (cell, msg!(contradiction_repaid_but_open)),
+        _ => return Ok(status),
+    };
+    Err(contradiction(&cell, &closed, &why))
 }
 
 /// Whether a cell is too short, and has too few digits, to be an identifier in the wrong column.
 pub(crate) fn is_harmless(text: &str) -> bool {
-    text.chars().count() <= MAX_CODE_CHARS && text.bytes().filter(u8::is_ascii_digit).count() < 7
+    text.chars().count() <= MAX_CODE_CHARS && digit_count(text) < 7
 }
 
 /// A cell for a message.

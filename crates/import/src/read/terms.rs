@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_tables::written_dates;
+use interlock_tables::{digit_count, written_dates};
 
 use super::captions::{Caption, CaptionPosition};
 use super::{Cell, Mapping, mask_caption};
@@ -244,10 +244,9 @@ impl Mapping {
 /// The months in a text that only a map can explain.
 fn months(text: &str, line: u64, notation: &Notation) -> impl Iterator<Item = FileTerm> {
     written_dates(text).into_iter().filter_map(move |date| {
-        let kind = TermKind::Month;
         let key = TermKind::Month.key(date.month);
         (notation.months.contains_key(&key) || notation.month(&date).is_none()).then(|| FileTerm {
-            kind,
+            kind: TermKind::Month,
             key,
             sample: text[date.range].to_owned(),
             line,
@@ -264,10 +263,5 @@ pub(super) fn whole_digits(amount: &str) -> Option<u8> {
         .rsplit_once(['.', ','])
         .filter(|it| it.1.len() != 3)
         .map_or(digits, |it| it.0);
-    whole
-        .bytes()
-        .filter(u8::is_ascii_digit)
-        .count()
-        .try_into()
-        .ok()
+    digit_count(whole).try_into().ok()
 }

@@ -75,21 +75,16 @@ pub(crate) async fn find_pending(
     node: &Client,
     items: impl FnOnce() -> ItemTree,
 ) -> Result<PendingImport, Error> {
-    let pending = async |items_root| {
-        let request = v1::ListImportsRequest {
-            items_root,
-            ..Default::default()
-        };
-        let imports = node.call(&request).await?.imports;
-        let found = imports.iter().find(|it| it.state() == ImportState::Pending);
-        Ok::<_, Error>(found.map(|it| it.id))
-    };
-    if pending(Vec::new()).await?.is_none() {
+    let is_pending = |it: &v1::Import| it.state() == ImportState::Pending;
+    if !imports_of(node, &[]).await?.iter().any(is_pending) {
         return Ok(PendingImport::None);
     }
-    Ok(pending(items().root().to_vec())
+
+    let same = imports_of(node, &items().root())
         .await?
-        .map_or(PendingImport::Other, PendingImport::Same))
+        .into_iter()
+        .find(is_pending);
+    Ok(same.map_or(PendingImport::Other, |it| PendingImport::Same(it.id)))
 }
 
 /// Whether a recent import of exactly these items has finished and is not undone. If they are a complete
@@ -103,13 +98,13 @@ pub(crate) async fn is_imported(
         let stored = import.file.as_ref().map(|it| it.list.as_str());
         import.state() == ImportState::Finished && (list.is_none() || stored == list)
     };
-    Ok(imports_of(node, items).await?.iter().any(is_same))
+    Ok(imports_of(node, &items.root()).await?.iter().any(is_same))
 }
 
-/// The recent imports of exactly these items.
-pub(crate) async fn imports_of(node: &Client, items: &ItemTree) -> Result<Vec<v1::Import>, Error> {
+/// The recent imports whose items have this root; all recent imports if it is empty.
+pub(crate) async fn imports_of(node: &Client, items_root: &[u8]) -> Result<Vec<v1::Import>, Error> {
     let request = v1::ListImportsRequest {
-        items_root: items.root().to_vec(),
+        items_root: items_root.to_vec(),
         ..Default::default()
     };
     Ok(node.call(&request).await?.imports)
@@ -146,9 +141,18 @@ impl Input {
         Ok(imports)
     }
 
-    pub(crate) fn note_warnings(&mut self, effect: Option<&v1::EffectSummary>) {
-        for warning in effect.iter().flat_map(|it| &it.warnings) {
+    /// Keeps the warnings in a preview's effect for the approver, and adds its moves to `measures`.
+    pub(crate) fn note_effect(
+        &mut self,
+        effect: Option<&v1::EffectSummary>,
+        measures: Option<&mut Measures>,
+    ) {
+        let Some(effect) = effect else { return };
+        for warning in &effect.warnings {
             warning.clone().add_to(&mut self.effect_warnings);
+        }
+        if let Some(measures) = measures {
+            measures.add_all(&effect.measures);
         }
     }
 
@@ -165,7 +169,7 @@ impl Input {
     }
 
     const fn wire_kind(&self) -> ImportKind {
-        match self.kind {
+        match self.mapping.kind {
             Kind::Loans => ImportKind::Loans,
             Kind::Activity => ImportKind::Activity,
             Kind::Customers => ImportKind::Customers,
@@ -270,7 +274,7 @@ impl Input {
 
 impl Source {
     fn digest(&self) -> Result<Vec<u8>, Error> {
-        file_digest(self.stream()?).map_err(|error| self.unreadable(&error))
+        file_digest(self.stream()?).map_err(|error| self.unreadable(error))
     }
 }
 

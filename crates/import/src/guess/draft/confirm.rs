@@ -1,5 +1,7 @@
 //! Turns a draft into a map: a column's entry, the confirmed map, and the text of a draft.
 
+use itertools::Itertools as _;
+
 use super::{Draft, DraftColumn};
 use crate::guess::vocabulary::hints;
 use crate::map::code::look_up;
@@ -51,8 +53,7 @@ impl Draft {
         }
 
         // A column that was only renamed keeps its qualifiers and codes.
-        let mut former = self.gone.iter().filter(|it| it.1 == name);
-        if let (Some((old, _)), None) = (former.next(), former.next()) {
+        if let Ok((old, _)) = self.gone.iter().filter(|it| it.1 == name).exactly_one() {
             entry = self.given.columns.get(old).cloned().unwrap_or(entry);
             self.map.codes.extend(
                 self.given

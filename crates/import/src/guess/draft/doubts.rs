@@ -7,6 +7,7 @@ use interlock_tables::{
     Concern, column_id_type, folded, identifier_column, names_borrower, names_party, names_staff,
     usual_name,
 };
+use itertools::Itertools as _;
 
 use super::profile::{Profile, Profiles, RowGroup};
 use super::{ColumnDoubt, Draft, DraftColumn};
@@ -158,20 +159,15 @@ impl Draft {
     /// `ignore`, and then each of these fields that this kind of list has.
     fn choices(&self, names: impl Iterator<Item = &'static str>) -> Vec<&'static str> {
         let known = self.kind.column_names();
-        let mut choices = vec![IGNORE];
-        for name in names {
-            if known.contains(&name) && !choices.contains(&name) {
-                choices.push(name);
-            }
-        }
-        choices
+        let names = names.filter(|it| known.contains(it));
+        [IGNORE].into_iter().chain(names).unique().collect()
     }
 }
 
 /// The check that an unread column serves, and whether it can be drafted without a question.
 fn check_of(hints: &Hints, profile: &Profile) -> Option<(Field, bool)> {
     match hints.fields.first() {
-        Some(Field::Relationship) => Some((Field::Role, hints.phone.is_none())),
+        Some(Field::Relationship) => Some((Field::Role, !hints.is_beside_phone)),
         // The other values may be free text, which must not reach the map as codes.
         None => profile.field.or(hints.coded_field()).map(|it| {
             let is_clear = matches!(it, Field::Owed | Field::Interest | Field::Arrears);

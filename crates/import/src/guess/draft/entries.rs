@@ -2,6 +2,7 @@
 
 use interlock_i18n::{Message, msg};
 use interlock_tables::{OpenObstacle, Remedy};
+use itertools::Itertools as _;
 
 use super::entry::{Choice, Control, Entry, EntryId, Round, Section};
 use super::form::{Form, FormField};
@@ -153,18 +154,14 @@ impl Draft {
 
     fn column_entry(&self, position: usize) -> Entry {
         let column = &self.columns[position];
-        let mut names = column.likely.clone();
-        for name in [IGNORE].into_iter().chain(self.kind.column_names()) {
-            if !names.contains(&name) {
-                names.push(name);
-            }
-        }
+        let others = [IGNORE].into_iter().chain(self.kind.column_names());
+        let names = column.likely.iter().copied().chain(others).unique();
         let choice = |name: &str| Choice {
             is_likely: column.likely.contains(&name),
             ..Choice::new(name, field_label(name))
         };
         let mut entry = Entry {
-            choices: names.into_iter().map(choice).collect(),
+            choices: names.map(choice).collect(),
             round: Round::Columns,
             is_new: column.is_new,
             ..self.about_column(position)

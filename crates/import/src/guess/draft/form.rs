@@ -104,12 +104,11 @@ impl Form {
             LIST_DAY,
         ]
         .contains(&name);
-        let is_open = self.open_fields.contains(name);
         FormField {
             name,
             columns: self.columns(name),
             takes_several,
-            is_open,
+            is_open: self.open_fields.contains(name),
         }
     }
 
@@ -219,9 +218,7 @@ impl Draft {
                 .map(|it| name(it).unwrap_or(IGNORE))
                 .collect(),
             value_types: self.columns.iter().map(|it| it.value_type).collect(),
-            dated_columns: (0..self.columns.len())
-                .filter(|it| self.columns[*it].may_date_list())
-                .collect(),
+            dated_columns: self.positions(DraftColumn::may_date_list),
             answered_columns: BTreeSet::new(),
             open_fields: BTreeSet::new(),
         });
@@ -333,17 +330,14 @@ impl Draft {
     /// The fields that would decide the flags of the list's repaid, sold and written-off loans, and
     /// that an unread column could have.
     fn fields_of_ended_loans(&self) -> Vec<&'static str> {
-        let read_as = |name| self.columns.iter().filter(move |it| it.read_as == name);
-        let has_status = |status: Status| {
-            read_as(Some(STATUS))
-                .flat_map(|it| &it.codes)
-                .filter_map(|it| it.meaning)
-                .any(|it| it.code == status.name())
-        };
-        let has_sales = self.reads(SOLD) || has_status(Status::Sold);
-        let has_write_offs = self.reads(WRITTEN_OFF) || has_status(Status::WrittenOff);
+        let has_sales = self.reads(SOLD) || self.has_status(Status::Sold);
+        let has_write_offs = self.reads(WRITTEN_OFF) || self.has_status(Status::WrittenOff);
 
-        let unread = || read_as(None).filter(|it| it.key.is_none());
+        let unread = || {
+            self.columns
+                .iter()
+                .filter(|it| it.read_as.is_none() && it.key.is_none())
+        };
         let has_unread = unread().next().is_some();
         let has_unread_sum = unread().any(|it| it.has_sums);
 

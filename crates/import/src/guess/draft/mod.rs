@@ -27,7 +27,7 @@ use self::settings::DraftSetting;
 pub use self::wording::{field_label, shown};
 use crate::map::code::Codes;
 use crate::map::field::{Field, Qualifiers};
-use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, TermKind};
+use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, Status, TermKind};
 
 /// How a file is read with a map, and what that leaves open.
 #[derive(Debug, Clone)]
@@ -236,15 +236,9 @@ impl Draft {
 
     /// Whether it is a book of running loans or applications without their dates. Only repayments need none.
     fn lacks_dates(&self) -> bool {
-        let statuses = self
-            .columns
-            .iter()
-            .filter(|it| it.read_as == Some(Field::Status.name()));
-        let mut meanings = statuses
-            .flat_map(|it| &it.codes)
-            .filter_map(|it| it.meaning);
-        let may_run = !self.reads(Field::Status.name())
-            || meanings.any(|it| ["RUNNING", "CURRENT", "OVERDUE"].contains(&it.code));
+        let running = [Status::Running, Status::Current, Status::Overdue];
+        let may_run =
+            !self.reads(Field::Status.name()) || running.into_iter().any(|it| self.has_status(it));
         let has_date = [
             Field::ObservedAt,
             Field::AppliedAt,
@@ -259,6 +253,16 @@ impl Draft {
             && self.problem.is_none()
             && may_run
             && !has_date
+    }
+
+    /// Whether some code of a status column means this status.
+    fn has_status(&self, status: Status) -> bool {
+        let columns = self
+            .columns
+            .iter()
+            .filter(|it| it.read_as == Some(Field::Status.name()));
+        let mut meanings = columns.flat_map(|it| &it.codes).filter_map(|it| it.meaning);
+        meanings.any(|it| it.code == status.name())
     }
 
     /// Reads the file again with the answers so far, which may raise new questions.

@@ -3,7 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use interlock_tables::{
-    ColumnUsage, Row, UtcOffset, clean, is_no_date, is_placeholder, moment, month,
+    ColumnUsage, Row, clean, has_digit, is_digits_or, is_no_date, is_placeholder, looks_like_date,
+    month,
 };
 
 use crate::guess::vocabulary::hints::Hints;
@@ -109,15 +110,11 @@ impl Profiles {
             .filter_map(Cell::days)
             .max();
 
-        for (column, raw) in mapping
-            .current()
-            .iter()
-            .zip(row.cells().chain(std::iter::repeat("")))
-        {
+        for (place, column) in mapping.current().iter().enumerate() {
             let Some(profile) = self.0.get_mut(&column.place.name) else {
                 continue;
             };
-            let text = clean(raw);
+            let text = clean(row.cell(place));
             profile.add(column, &text);
             let reading = match column.place.usage {
                 ColumnUsage::Unread if mapping.kind != Kind::Customers => profile.add_unread(&text),
@@ -159,13 +156,11 @@ impl Profile {
             return;
         }
 
-        let has_digit = text.contains(|it: char| it.is_ascii_digit());
+        let has_digit = has_digit(text);
         let is_date = is_date(text);
         // A currency may precede or follow it.
         let figure = text.trim_matches(|it: char| !it.is_ascii_digit());
-        let is_number = figure
-            .bytes()
-            .all(|it| it.is_ascii_digit() || b",. ".contains(&it))
+        let is_number = is_digits_or(figure, ",. ")
             && !text.trim_start_matches('-').contains('-')
             && !figure.starts_with("00")
             && text.parse::<u64>().ok().is_none_or(|it| it < MAX_AMOUNT);
@@ -295,7 +290,6 @@ impl Profile {
 impl ValueType {
     pub(super) fn of(samples: &[String]) -> Self {
         let filled = || samples.iter().filter(|it| !is_placeholder(it));
-        let has_digit = |text: &String| text.contains(|it: char| it.is_ascii_digit());
         let is_grade = |text: &String| text != "0" && (text.len() == 1 || !has_digit(text));
         // A large amount can pass for a timestamp.
         let is_amount = |text: &str| text.parse::<f64>().is_ok() && text.len() != "20260131".len();
@@ -312,10 +306,7 @@ impl ValueType {
 }
 
 fn is_date(text: &str) -> bool {
-    // Here such a number is more likely an amount than a spreadsheet's number of days.
-    let is_amount = text.parse::<f64>().is_ok_and(|it| it < 1e5);
-    (!is_amount && moment(text, UtcOffset::default()).is_ok())
-        || (text.parse::<u64>().is_err() && is_foreign_date(text))
+    looks_like_date(text) || (text.parse::<u64>().is_err() && is_foreign_date(text))
 }
 
 fn is_set(reading: &CellReading, text: &str) -> bool {

@@ -124,8 +124,8 @@ pub(super) fn find(
             samples: samples.iter().map(masked).collect(),
         })
     };
-    let settings = Setting::ALL.into_iter();
-    settings
+    Setting::ALL
+        .into_iter()
         .filter(|it| node.has_counter || *it != Setting::RunningLoans)
         .filter(|it| node.keeps_lists || *it != Setting::CompleteList)
         .filter_map(draft)

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::Country;
 use interlock_tables::{
-    Concern, Entry, OpenObstacle, Outcome, Outline, Skip, Summary, Table, column_id_type, mask,
-    match_titles,
+    Concern, Entry, OpenObstacle, Outcome, Outline, Skip, Summary, Table, column_id_type,
+    digit_count, mask, match_titles,
 };
 
 use super::profile::{MAX_MARK_CHARS, Profile, Profiles, ValueType};
@@ -375,7 +375,7 @@ pub(super) fn mask_cell(text: &str) -> String {
 /// A cell that is read as an amount or a date. The column may be the wrong one, so long numbers are
 /// shown only if they are round or have cents.
 pub(super) fn mask_figure(text: &str) -> String {
-    let digits = text.bytes().filter(u8::is_ascii_digit).count();
+    let digits = digit_count(text);
     let has_cents = text
         .rsplit_once(['.', ','])
         .is_some_and(|it| it.1.len() == 2);

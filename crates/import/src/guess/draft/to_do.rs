@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use interlock_i18n::Language;
-use interlock_tables::{is_placeholder, mask_identifiers};
+use interlock_tables::{digit_count, is_placeholder, mask_identifiers};
 
 use super::form::{AMOUNT, DAYS, LIST_DAY, OVERDUE_SINCE};
 use super::profile::ValueType;
@@ -281,8 +281,8 @@ fn is_free(column: &DraftColumn) -> bool {
 fn has_counts(column: &DraftColumn) -> bool {
     const MAX_DIGITS: usize = 4;
     let is_count = |text: &String| {
-        let digits = text.bytes().filter(u8::is_ascii_digit).count();
-        text.trim_start_matches('-').starts_with(char::is_numeric) && digits <= MAX_DIGITS
+        text.trim_start_matches('-').starts_with(char::is_numeric)
+            && digit_count(text) <= MAX_DIGITS
     };
     let is_fitting = |text: &String| is_placeholder(text) || is_count(text);
     is_free(column) && column.samples.iter().all(is_fitting)

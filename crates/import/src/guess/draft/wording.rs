@@ -116,7 +116,7 @@ pub(super) fn code(value: &str) -> Message {
 }
 
 pub(super) fn code_meaning(code: &str) -> Message {
-    if Status::ALL.iter().any(|(_, name)| *name == code) {
+    if Status::NAMES.contains(&code) {
         msg!(ui_import_status, status = code)
     } else if let Ok(measure) = code.parse::<Measure>() {
         msg!(ui_measure, measure)

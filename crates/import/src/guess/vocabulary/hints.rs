@@ -2,7 +2,7 @@
 
 use interlock_tables::{folded, has_word, names_party};
 
-use super::role::{is_own_relationship, phone_beside};
+use super::role::{is_beside_phone, is_own_relationship};
 use super::titles::{counts_days, is_of_interest, is_unrelated, recognise, recognise_value};
 use crate::map::field::{Field, Qualifier, Qualifiers};
 use crate::map::notation::Unit;
@@ -78,8 +78,8 @@ pub(crate) struct Hints {
     pub(super) topic: Topic,
     /// The checks that a draft proposes if no field is known for the title.
     pub fields: Vec<Field>,
-    /// The title of a phone next to it.
-    pub phone: Option<String>,
+    /// Whether a phone is next to it.
+    pub is_beside_phone: bool,
 }
 
 impl Hints {
@@ -95,7 +95,7 @@ impl Hints {
 
     fn new(titles: &[&str], place: usize) -> Self {
         let title = titles[place];
-        let topic = topic(titles[place]);
+        let topic = topic(title);
         let of_topic = match topic {
             Topic::UnpaidSince => Some(Field::UnpaidSince),
             Topic::Remaining => Some(Field::Remaining),
@@ -126,7 +126,7 @@ impl Hints {
             title: title.to_owned(),
             topic,
             fields,
-            phone: phone_beside(titles, place).map(str::to_owned),
+            is_beside_phone: is_beside_phone(titles, place),
         }
     }
 

@@ -1,6 +1,6 @@
 //! Values that say what a number in another column is: a currency, or a kind of document.
 
-use interlock_tables::{document_type, has_word, is_currency_sign};
+use interlock_tables::{document_type, has_digit, has_word, is_currency_sign};
 
 use crate::map::field::Field;
 use crate::read::prose::caption::unit_note;
@@ -24,7 +24,7 @@ pub(crate) fn qualifier(text: &str) -> Option<Field> {
     let text = text.to_lowercase();
     let words = text.split(|it: char| !it.is_alphanumeric());
     let words: Vec<_> = words.filter(|it| !it.is_empty()).collect();
-    if words.len() > MAX_WORDS || text.contains(|it: char| it.is_ascii_digit()) {
+    if words.len() > MAX_WORDS || has_digit(&text) {
         return None;
     }
 

@@ -51,12 +51,10 @@ pub(super) fn is_own_relationship(titles: &[&str], place: usize) -> bool {
     !has_two_people
 }
 
-/// The title of a phone next to a column.
-pub(super) fn phone_beside<'a>(titles: &[&'a str], place: usize) -> Option<&'a str> {
+/// Whether a phone is next to a column.
+pub(super) fn is_beside_phone(titles: &[&str], place: usize) -> bool {
     let mut beside = titles.iter().skip(place.saturating_sub(1)).take(3);
-    beside
-        .find(|it| has_word(&folded(it), "电话 手机 联系方式 phone mobile"))
-        .copied()
+    beside.any(|it| has_word(&folded(it), "电话 手机 联系方式 phone mobile"))
 }
 
 /// The role that a value gives. `unknown` is the result for other words, unless the title says "role".

@@ -1,7 +1,7 @@
 //! Reads a column's cell in each row, and looks up what it means.
 
 use interlock_record::{Measure, find_identifier};
-use interlock_tables::{Formatted, Row, UtcOffset, is_no_date, is_placeholder, moment, term};
+use interlock_tables::{Formatted, Row, has_digit, is_moment, is_no_date, is_placeholder, term};
 
 use super::{Column, CurrentCell, FileCode};
 use crate::map::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
@@ -17,8 +17,8 @@ const MAX_NEW_CODES: usize = 100;
 const MAX_REMEMBERED: usize = 1_000;
 
 impl Column {
-    /// Moves on to a row, whose cell at `index` is `raw`.
-    pub(in crate::read) fn load(&mut self, row: &Row<'_>, index: usize, raw: &str) {
+    /// Moves on to a row, in which its place is `index`.
+    pub(in crate::read) fn load(&mut self, row: &Row<'_>, index: usize) {
         let Some(label) = &self.label else { return };
         let field = label.field;
         let is_number = self.is_sum() || field.is_days();
@@ -26,7 +26,7 @@ impl Column {
             row.prose_at(index)
         } else if is_number && let Some(Formatted::Code(digits)) = row.formatted_at(index) {
             Ok(digits.clone())
-        } else if is_number && let Some(plain) = label.notation.without_exponent(raw) {
+        } else if is_number && let Some(plain) = label.notation.without_exponent(row.cell(index)) {
             Ok(plain)
         } else if field.is_date() {
             let text = row.text_at(index);
@@ -116,14 +116,8 @@ impl Column {
                 .iter()
                 .any(|it| text.eq_ignore_ascii_case(it)),
             Field::Measure => term::<Measure>(text).is_ok(),
+            _ if field.is_key() => false,
             // A question mark does not mean no, or zero.
-            Field::Loan
-            | Field::CaseRef
-            | Field::Contract
-            | Field::Application
-            | Field::LoanApplication
-            | Field::Reference
-            | Field::Notice => false,
             _ => text.contains('?'),
         };
         !is_word && look_up(&self.codes, text).is_none()
@@ -209,27 +203,26 @@ impl Column {
             return false;
         };
 
-        let has_digit = text.contains(|it: char| it.is_ascii_digit());
         let is_mark = qualifiers.has(Qualifier::Mark) || qualifiers.has(Qualifier::Overdue);
         let is_date = || {
-            moment(text, UtcOffset::default()).is_ok()
+            is_moment(text)
                 || (text.len() > "0.00".len() && is_no_date(text))
                 || is_foreign_date(text)
         };
 
         match field {
             _ if self.choices.is_empty() => false,
-            Field::ClosedAt => !has_digit,
+            Field::ClosedAt => !has_digit(text),
             // The names of customers must not reach a map.
             Field::Buyer if qualifiers.has(Qualifier::OrCustomer) => {
                 text.bytes().all(|it| it.is_ascii_graphic())
             }
             // A band that begins at zero may or may not mean arrears.
             Field::Arrears if !is_mark => {
-                !has_digit || ["0-", "0~", "<"].iter().any(|it| text.starts_with(it))
+                !has_digit(text) || ["0-", "0~", "<"].iter().any(|it| text.starts_with(it))
             }
             _ if qualifiers.has(Qualifier::Amount) || qualifiers.has(Qualifier::Count) => {
-                !has_digit
+                !has_digit(text)
             }
             _ if field.is_event() => !is_date(),
             _ => true,

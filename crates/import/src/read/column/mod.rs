@@ -4,7 +4,9 @@ mod load;
 
 use std::collections::HashMap;
 
-use interlock_tables::{Cause, ColumnUsage, FileColumn, column_id_type, folded, is_placeholder};
+use interlock_tables::{
+    Cause, ColumnUsage, FileColumn, column_id_type, digit_count, folded, is_placeholder,
+};
 
 use super::cell::{Label, Title};
 use crate::map::code::{BLANK, CellReading, CodeMeaning, Codes};
@@ -145,11 +147,8 @@ impl Column {
         const PHONE_DIGITS: usize = 10;
         let is_long = |it: &&FileCode| !it.is_in_map && !is_harmless(&it.text);
         let are_few = self.seen.iter().filter(is_long).count() <= MAX_LONG_CODES;
-        let may_be_code = move |it: &FileCode| {
-            are_few
-                && (it.rows > 1
-                    || it.text.bytes().filter(u8::is_ascii_digit).count() < PHONE_DIGITS)
-        };
+        let may_be_code =
+            move |it: &FileCode| are_few && (it.rows > 1 || digit_count(&it.text) < PHONE_DIGITS);
         self.seen
             .iter()
             .filter(move |it| it.rows > 0 && (!is_long(it) || may_be_code(it)))

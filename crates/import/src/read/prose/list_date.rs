@@ -63,15 +63,12 @@ pub(crate) fn other_date(row: &Row<'_>, as_of: Time, zone: &Zone) -> Option<Othe
             .split([';', ',', '(', ')'])
             .flat_map(|it| it.split("  "));
         found.extend(phrases.filter_map(|phrase| {
-            let Period {
-                first,
-                last,
-                is_certain,
-            } = period(phrase, cells.len() == 1, zone).or_else(|| bare_month(phrase, as_of))?;
-            let is_export = as_of < first && has_word(phrase, EXPORT_LABELS);
-            (as_of < first || last < as_of).then(|| OtherDate {
+            let period =
+                period(phrase, cells.len() == 1, zone).or_else(|| bare_month(phrase, as_of))?;
+            let is_export = as_of < period.first && has_word(phrase, EXPORT_LABELS);
+            (as_of < period.first || period.last < as_of).then(|| OtherDate {
                 text: mask_identifiers(phrase.trim().trim_end_matches("T00:00:00.000")),
-                is_certain: is_certain && !is_export,
+                is_certain: period.is_certain && !is_export,
             })
         }));
     }

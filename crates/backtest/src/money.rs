@@ -4,7 +4,7 @@ use std::fmt;
 use std::ops::AddAssign;
 
 use interlock_report::gain::grouped;
-use interlock_tables::whole_number;
+use interlock_tables::{is_digits, whole_number};
 use serde::{Serialize, Serializer};
 
 /// The largest amount of one loan. Sums of millions of them still fit.
@@ -21,7 +21,7 @@ impl Money {
         let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
         // `1.234` may be a thousand. Longer fractions come from a spreadsheet's arithmetic.
         let is_ambiguous = decimals.len() == 3 && whole.len() <= 3;
-        if is_ambiguous || !decimals.bytes().all(|it| it.is_ascii_digit()) {
+        if is_ambiguous || !is_digits(decimals) {
             return None;
         }
         let thousandths: u64 = format!("{decimals:0<3.3}").parse().ok()?;

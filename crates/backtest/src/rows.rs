@@ -2,12 +2,11 @@
 
 use std::io;
 
-use interlock_record::Severity;
+use interlock_record::{Severity, Time};
 use interlock_report::export::as_text;
-use interlock_rules::timeline::Attributes;
+use interlock_rules::timeline::{Attributes, attributes};
 
-use crate::loans::Loan;
-use crate::score::Score;
+use crate::Backtest;
 
 /// How to write subjects. In both formats, an apostrophe precedes text that would be a formula.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -18,77 +17,72 @@ pub enum SubjectFormat {
     Spreadsheet,
 }
 
-/// Writes the rows below their header.
-pub(crate) struct Writer<W: io::Write> {
-    csv: csv::Writer<W>,
-    has_comparison: bool,
-    format: SubjectFormat,
-}
+impl Backtest<'_> {
+    /// Writes each loan with its measures and attributes as CSV, in the order of their file.
+    ///
+    /// # Errors
+    /// Those of `out`.
+    pub fn write_rows(&self, mut out: impl io::Write, format: SubjectFormat) -> io::Result<()> {
+        let Some((coverage, kept)) = &self.attributes else {
+            return Ok(());
+        };
+        let of_nobody = |at| attributes(&self.policy, &[], *coverage, at);
+        let has_comparison = self.compared.is_some();
 
-impl<W: io::Write> Writer<W> {
-    /// Writes the header, with the columns that `example` has.
-    pub(crate) fn new(
-        mut out: W,
-        example: &Attributes,
-        has_comparison: bool,
-        format: SubjectFormat,
-    ) -> io::Result<Self> {
         // Excel needs the byte-order mark to recognise UTF-8.
         out.write_all("\u{feff}".as_bytes())?;
+        // Only the subject is text, and `subject_cell` quotes it.
+        let mut csv = csv::WriterBuilder::new()
+            .quote_style(csv::QuoteStyle::Never)
+            .from_writer(out);
+
         let mut titles = ["subject", "applied_at", "amount", "outcome", "measure"]
             .map(str::to_owned)
             .to_vec();
         titles.extend(has_comparison.then(|| "compare_measure".to_owned()));
-        visit(example, |name, window, _| {
+        visit(&of_nobody(Time::MIN), |name, window, _| {
             titles.push(window.map_or_else(
                 || name.to_owned(),
                 |(length, unit)| format!("{name}_{length}{unit}"),
             ));
         });
-        // Only the subject is text, and `write` quotes it.
-        let mut csv = csv::WriterBuilder::new()
-            .quote_style(csv::QuoteStyle::Never)
-            .from_writer(out);
         csv.write_record(titles)?;
-        Ok(Self {
-            csv,
-            has_comparison,
-            format,
-        })
-    }
 
-    /// `cells` are from [`cells`].
-    pub(crate) fn write(&mut self, loan: &Loan, score: Score, cells: &str) -> io::Result<()> {
-        let mut subject = as_text(&loan.subject).into_owned();
-        if self.format == SubjectFormat::Plain && subject.strip_suffix('\t') == Some(&loan.subject)
-        {
-            subject.pop();
+        for ((loan, score), kept) in self.loans.all.iter().zip(&self.scores).zip(kept) {
+            let first: [&str; 5] = [
+                &subject_cell(&loan.subject, format),
+                &loan.applied_at.to_string(),
+                &loan.amount.to_string(),
+                if loan.is_bad { "bad" } else { "good" },
+                score.measure.name(),
+            ];
+            let compared = has_comparison.then(|| score.compared.name());
+            let rest: &str = if kept.is_empty() {
+                &cells(&of_nobody(loan.applied_at))
+            } else {
+                kept
+            };
+            csv.write_record(
+                first
+                    .into_iter()
+                    .chain(compared)
+                    .chain(rest.split_terminator(',')),
+            )?;
         }
-        // Some spreadsheets also split unquoted text at tabs and semicolons.
-        if subject.contains([',', '"', '\t', ';', '\r', '\n']) {
-            subject = format!("\"{}\"", subject.replace('"', "\"\""));
-        }
-        let applied_at = loan.applied_at.to_string();
-        let amount = loan.amount.to_string();
-        let first = [
-            subject.as_str(),
-            &applied_at,
-            &amount,
-            if loan.is_bad { "bad" } else { "good" },
-            score.measure.name(),
-        ];
-        let compared = self.has_comparison.then(|| score.compared.name());
-        Ok(self.csv.write_record(
-            first
-                .into_iter()
-                .chain(compared)
-                .chain(cells.split_terminator(',')),
-        )?)
+        csv.flush()
     }
+}
 
-    pub(crate) fn finish(mut self) -> io::Result<()> {
-        self.csv.flush()
+fn subject_cell(subject: &str, format: SubjectFormat) -> String {
+    let mut cell = as_text(subject).into_owned();
+    if format == SubjectFormat::Plain && cell.strip_suffix('\t') == Some(subject) {
+        cell.pop();
     }
+    // Some spreadsheets also split unquoted text at tabs and semicolons.
+    if cell.contains([',', '"', '\t', ';', '\r', '\n']) {
+        cell = format!("\"{}\"", cell.replace('"', "\"\""));
+    }
+    cell
 }
 
 /// The values of the attributes, each followed by a comma.

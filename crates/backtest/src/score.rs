@@ -2,7 +2,6 @@
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 
 use interlock_engine::replica::ReplayError;
 use interlock_record::{CureKind, Measure, MemberId, Reason, Time};
@@ -15,23 +14,23 @@ use serde::Serialize;
 
 use crate::ranking::{Tally, ratio};
 use crate::replay::{ReplayedChunk, chunks};
-use crate::{ListWarnings, Loans, MemberGain, Money, MonthlyLists, Ranking, SubjectFormat, rows};
+use crate::{ListWarnings, Loans, MemberGain, Money, MonthlyLists, Ranking, rows};
 
 /// A back-test in progress.
 #[derive(Debug)]
 pub struct Backtest<'a> {
-    loans: &'a Loans,
-    policy: EvaluationContext<'a>,
-    compared: Option<EvaluationContext<'a>>,
+    pub(crate) loans: &'a Loans,
+    pub(crate) policy: EvaluationContext<'a>,
+    pub(crate) compared: Option<EvaluationContext<'a>>,
     /// The lender whose own evidence is compared with all of it.
     member: Option<MemberId>,
     /// Whether its lists cover fewer months than the others.
     has_shorter_lists: bool,
     /// The indices of the loans, by subject.
     by_subject: Vec<usize>,
-    scores: Vec<Score>,
+    pub(crate) scores: Vec<Score>,
     /// If rows are wanted: when the evidence begins, and each loan's attributes as cells.
-    attributes: Option<(Coverage, Vec<Box<str>>)>,
+    pub(crate) attributes: Option<(Coverage, Vec<Box<str>>)>,
 }
 
 /// What was known about one loan's borrower.
@@ -247,27 +246,6 @@ impl<'a> Backtest<'a> {
                     rows::cells(&attributes(&self.policy, &[evidence], *coverage, at)).into();
             }
         }
-    }
-
-    /// Writes each loan with its measures and attributes as CSV, in the order of their file.
-    ///
-    /// # Errors
-    /// Those of `out`.
-    pub fn write_rows(&self, out: impl io::Write, format: SubjectFormat) -> io::Result<()> {
-        let Some((coverage, cells)) = &self.attributes else {
-            return Ok(());
-        };
-        let of_nobody = |at| attributes(&self.policy, &[], *coverage, at);
-        let mut writer =
-            rows::Writer::new(out, &of_nobody(Time::MIN), self.compared.is_some(), format)?;
-        for ((loan, score), cells) in self.loans.all.iter().zip(&self.scores).zip(cells) {
-            if cells.is_empty() {
-                writer.write(loan, *score, &rows::cells(&of_nobody(loan.applied_at)))?;
-            } else {
-                writer.write(loan, *score, cells)?;
-            }
-        }
-        writer.finish()
     }
 
     /// How many loans have no evidence, although a subject differs from theirs only in letter case.

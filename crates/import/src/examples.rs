@@ -4,7 +4,7 @@ use interlock_i18n::{Language, Message, msg};
 use interlock_tables::{Cause, CauseKind, mask_identifiers};
 use jiff::tz::TimeZone;
 
-use crate::read::items::{ItemId, Items};
+use crate::read::{ItemId, Items};
 use crate::{RowOutcome, Rows};
 
 /// How many rows are shown only for their codes, and how many for different refusals.

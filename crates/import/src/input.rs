@@ -8,14 +8,13 @@ use interlock_tables::{
 };
 use interlock_wire::v1::EffectWarning;
 
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::node::MAX_BATCH;
-use crate::read::items::{Identifier, Items, Text, hash};
 use crate::read::prose::list_date::check_sheets;
-use crate::read::reader::{Reader, Unusable};
-use crate::read::rows::RowId;
-use crate::read::unread::UnreadLoans;
-use crate::read::{Column, ImportDate, Mapping};
+use crate::read::{
+    Column, Identifier, ImportDate, Items, Mapping, Reader, RowId, Text, UnreadLoans, Unusable,
+    hash,
+};
 use crate::send::session::Session;
 use crate::{Error, Map, OnProgress, Progress, RowOutcome, Rows, Setting, Source, Stage, guess};
 

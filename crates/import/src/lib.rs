@@ -34,14 +34,10 @@ pub use guess::draft::{
     Choice, Control, Draft, Entry, EntryId, Round, Section, field_label, shown,
 };
 pub use input::Input;
-pub use map::code::{BLANK, CodeMeaning, Status};
-pub use map::kind::Kind;
-pub use map::{Map, SavedMap, Setting, TermKind};
+pub use map::{BLANK, CodeMeaning, Kind, Map, SavedMap, Setting, Status, TermKind};
 pub use node::NodeContext;
 pub use progress::{OnProgress, Progress, Stage};
-pub use read::Guesses;
-pub use read::rows::{Counts, Remark, RowOutcome, Rows};
-pub use read::source::Source;
+pub use read::{Counts, Guesses, Remark, RowOutcome, Rows, Source};
 pub use send::measures::Measures;
 pub use send::session::{PendingImport, file_digest};
 

@@ -7,7 +7,7 @@ use std::io::{self, Write};
 use csv::{Terminator, WriterBuilder};
 use interlock_tables::{Cause, Outcome, Skip, cause, is_digits, starts_formula};
 
-use crate::read::source::ADDED_TITLES;
+use crate::read::ADDED_TITLES;
 use crate::{Error, Input, RowOutcome};
 
 /// Without it, Excel reads the file in the system's legacy encoding.

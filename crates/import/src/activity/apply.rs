@@ -11,7 +11,7 @@ use tonic::Code;
 use super::{Changes, Plan};
 use crate::node::{MAX_BATCH, node_cause, one_each};
 use crate::progress::Meter;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::send::session::{BatchRequest as _, item_tree};
 use crate::{Error, OnProgress, RowOutcome, Stage};

@@ -17,7 +17,7 @@ use itertools::Itertools as _;
 use serde::Serialize;
 
 use self::read::{Activity, ActivityReader};
-use crate::read::items::{ItemId, Items, subjects};
+use crate::read::{ItemId, Items, subjects};
 use crate::send::session::is_imported;
 use crate::{
     Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source, Status, examples,

@@ -10,7 +10,7 @@ use interlock_wire::v1::{self, ActivityState, subject::By};
 use super::Plan;
 use crate::node::{MAX_BATCH, node_cause, one_each, refused_cell};
 use crate::progress::Meter;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};
 

@@ -3,13 +3,11 @@
 use interlock_record::{ActivityKind, NEWEST_RULES, Time, WithdrawCause, normalise};
 use interlock_tables::{Cause, cause};
 
-use crate::map::field::{Field, Qualifier};
-use crate::read::Fields;
-use crate::read::borrower::IdentifierUse;
-use crate::read::items::{Identifier, Text, sort_by_preference};
-use crate::read::reader::{Reader, Unusable, Usable};
-use crate::read::rows::RowId;
-use crate::read::status::{agreed_status, quoted};
+use crate::map::{Field, Qualifier};
+use crate::read::{
+    Fields, Identifier, IdentifierUse, Reader, RowId, Text, Unusable, Usable, agreed_status,
+    quoted, sort_by_preference,
+};
 use crate::{Error, Kind, Status};
 
 /// What a row says.

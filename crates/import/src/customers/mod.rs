@@ -15,7 +15,7 @@ use serde::Serialize;
 use self::read::{CustomerReader, Mismatch, merge, refusal};
 use crate::node::{MAX_BATCH, node_cause, refused_cell};
 use crate::progress::Meter;
-use crate::read::items::{ItemId, Items, subjects};
+use crate::read::{ItemId, Items, subjects};
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, concurrent_groups, send_together};
 use crate::send::session::{BatchRequest as _, PendingImport, find_pending};
 use crate::{

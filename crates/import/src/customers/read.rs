@@ -4,12 +4,8 @@ use interlock_record::{Country, has_id_number};
 use interlock_tables::{Cause, Detail, cause, digit_count, has_foreign_number};
 
 use crate::Kind;
-use crate::map::field::Field;
-use crate::read::Fields;
-use crate::read::borrower::IdentifierUse;
-use crate::read::items::{ItemId, Items, Text};
-use crate::read::reader::{Reader, Unusable, Usable};
-use crate::read::rows::RowId;
+use crate::map::Field;
+use crate::read::{Fields, IdentifierUse, ItemId, Items, Reader, RowId, Text, Unusable, Usable};
 
 /// Far more than the node accepts. It bounds the work on a reference that many rows share.
 const MAX_IDENTIFIERS: usize = 64;

@@ -8,8 +8,7 @@ use std::collections::BTreeMap;
 use interlock_tables::{Checks, Column, ColumnUsage, Table};
 
 use self::vocabulary::{columns, hints, titles, values};
-use crate::map::field::Field;
-use crate::map::{ColumnMap, SheetMap};
+use crate::map::{ColumnMap, Field, SheetMap};
 use crate::{Kind, Map};
 
 /// How each sheet of a table is read: as the map says and, unless that is confirmed, as the titles

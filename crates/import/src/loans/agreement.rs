@@ -6,11 +6,8 @@ use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::relief::is_needed;
-use crate::map::code::{Fact, Grade};
-use crate::map::field::{Field, Qualifier};
-use crate::read::rows::RowId;
-use crate::read::status::DAY;
-use crate::read::{Cell, Fields, Stated, contradiction};
+use crate::map::{Fact, Field, Grade, Qualifier};
+use crate::read::{Cell, DAY, Fields, RowId, Stated, contradiction};
 
 /// Beyond this many days overdue, no lender grades a loan as normal.
 const MAX_NORMAL_DAYS: u16 = 90;

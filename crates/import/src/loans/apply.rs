@@ -15,7 +15,7 @@ use super::plan::{code, history_waits, is_blocked};
 use super::{Class, Plan, Queued, Quota, Remaining, Turn};
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
-use crate::read::status::DAY;
+use crate::read::DAY;
 use crate::send::pipeline::{batch_timeout, send_together};
 use crate::send::session::{
     BatchRequest as _, PendingImport, Session, find_pending, imports_of, item_tree,

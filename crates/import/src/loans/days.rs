@@ -6,9 +6,8 @@ use interlock_tables::{Cause, cause};
 
 use super::read::MONTH;
 use super::signs::GRACE;
-use crate::map::field::{Field, Qualifier};
-use crate::read::status::quoted;
-use crate::read::{Cell, Fields, Stated, contradiction};
+use crate::map::{Field, Qualifier};
+use crate::read::{Cell, Fields, Stated, contradiction, quoted};
 use crate::{Map, Status};
 
 /// The days overdue on `as_of`. `stated` is the status column's value, and `status` that of the whole row.

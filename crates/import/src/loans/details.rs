@@ -11,10 +11,8 @@ use itertools::Itertools as _;
 use super::read::Loan;
 use super::write_offs::unpaid_sum;
 use crate::Input;
-use crate::map::field::{Field, Qualifier};
-use crate::map::notation::Unit;
-use crate::read::items::Items;
-use crate::read::{Cell, Fields};
+use crate::map::{Field, Qualifier, Unit};
+use crate::read::{Cell, Fields, Items};
 
 /// An amount of 100, in hundredths. Hardly any loan is smaller in yuan, and few personal loans are
 /// larger in units of 10,000 yuan (万元).

@@ -10,9 +10,9 @@ use super::Plan;
 use super::plan::code;
 use super::standing::StandingFlags;
 use crate::Error;
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::node::MAX_BATCH;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 
 /// An identifier with at least this many loans may be a placeholder.
 const MANY_LOANS: usize = 8;

@@ -8,8 +8,7 @@ use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus};
 
 use super::Plan;
 use crate::node::MAX_BATCH;
-use crate::read::items::ItemId;
-use crate::read::rows::RowId;
+use crate::read::{ItemId, RowId};
 use crate::{Error, RowOutcome};
 
 impl Plan {

@@ -47,11 +47,9 @@ pub use self::quota::{Quota, hourly_quota};
 use self::read::{Loan, LoanReader};
 pub use self::states::LoanState;
 use crate::examples::pick;
-use crate::map::NOT_COMPLETE;
 pub use crate::map::Sharing;
-use crate::map::field::Field;
-use crate::read::items::{ItemId, Items, subjects};
-use crate::read::rows::RowId;
+use crate::map::{Field, NOT_COMPLETE};
+use crate::read::{ItemId, Items, RowId, subjects};
 use crate::{Error, Example, Input, Map, Measures, OnProgress, RowOutcome, Source};
 
 /// The options of an import, which apply to all rows.

@@ -14,7 +14,7 @@ use super::standing::StandingFlags;
 use super::{Changes, Class, Loan, LoanList, Options, Plan, Queued, Turn};
 use crate::node::{node_cause, node_cause_without, one_each, refused_cell};
 use crate::progress::Meter;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::send::session::is_imported;
 use crate::{Error, Measures, OnProgress, RowOutcome, Stage};

@@ -5,7 +5,7 @@ use interlock_wire::v1;
 use serde::Serialize;
 
 use super::Options;
-use crate::read::status::DAY;
+use crate::read::DAY;
 
 /// An import leaves `1 / PARTS` of the quota free, for urgent flags.
 const PARTS: u64 = 5;

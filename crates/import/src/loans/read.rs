@@ -14,13 +14,11 @@ use super::relief::unreadable_extras;
 use super::remainders::{without_due_instalment, without_remainder, without_waived_arrears};
 use super::write_offs::{after_recovery, unused_sum, with_advice};
 use super::{Options, Sharing};
-use crate::map::field::Field;
-use crate::read::borrower::IdentifierUse;
-use crate::read::items::{Text, sort_by_preference};
-use crate::read::reader::{Reader, Unusable, Usable};
-use crate::read::rows::RowId;
-use crate::read::status::{LONGEST_DAY, agreed_status, quoted};
-use crate::read::{Cell, Fields, ImportDate, Stated, contradiction};
+use crate::map::Field;
+use crate::read::{
+    Cell, Fields, IdentifierUse, ImportDate, LONGEST_DAY, Reader, RowId, Stated, Text, Unusable,
+    Usable, agreed_status, contradiction, quoted, sort_by_preference,
+};
 use crate::{Error, Kind, Map, Status};
 
 pub(super) const MONTH: Span = Span::from_days(31);

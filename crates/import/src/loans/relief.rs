@@ -4,7 +4,7 @@
 use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::read::Fields;
 
 /// Whether a field must be readable in a row with this status, which is not overdue or written off.

@@ -12,11 +12,9 @@ use interlock_wire::v1::{LoanResult, LoanStatus};
 use super::details::exact;
 use super::write_offs::unpaid_sum;
 use super::{Amounts, LoanList, Plan};
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::node::{MAX_BATCH, one_each};
-use crate::read::items::ItemId;
-use crate::read::rows::RowId;
-use crate::read::{Cell, Fields, Stated};
+use crate::read::{Cell, Fields, ItemId, RowId, Stated};
 use crate::{Error, RowOutcome, Status};
 
 /// The row without the sums that the node would judge in a report with this status; `None` if it

@@ -14,7 +14,7 @@ use super::Plan;
 use super::standing::StandingFlags;
 use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
-use crate::read::items::{ItemId, hash};
+use crate::read::{ItemId, hash};
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
 use crate::{Error, OnProgress, Stage};
 

@@ -6,7 +6,7 @@ use interlock_tables::{Cause, cause};
 use interlock_wire::v1::LoanStatus;
 
 use super::agreement::Claim;
-use crate::map::field::{Field, Qualifier};
+use crate::map::{Field, Qualifier};
 use crate::read::{Cell, Fields};
 
 /// For this long after a due date, lenders may still count 0 days overdue.

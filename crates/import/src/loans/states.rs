@@ -6,7 +6,7 @@ use interlock_wire::v1::LoanStatus;
 
 use super::{Amounts, LoanList};
 use crate::RowOutcome;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 
 /// What a list says about one loan.
 pub struct LoanState {

@@ -6,8 +6,7 @@ use interlock_tables::{Cause, cause};
 
 use super::details::exact;
 use crate::Status;
-use crate::map::code::Fact;
-use crate::map::field::Field;
+use crate::map::{Fact, Field};
 use crate::read::{Cell, Fields, Stated, contradiction};
 
 /// The unpaid part of the written-off sum, in hundredths: 0 if the row has none, and `None` if it is unclear.

@@ -1,11 +1,11 @@
 //! The map file: how one lender's export is read.
 
-pub(crate) mod code;
+mod code;
 mod column;
-pub(crate) mod field;
-pub(crate) mod kind;
+mod field;
+mod kind;
 mod named;
-pub(crate) mod notation;
+mod notation;
 mod parse;
 mod save;
 mod setting;
@@ -16,17 +16,24 @@ use std::collections::BTreeMap;
 use interlock_tables::{HiddenRows, Options, Zone};
 use sha2::{Digest as _, Sha256};
 
+pub use self::code::{BLANK, CodeMeaning, Status};
+pub(crate) use self::code::{
+    CellReading, Codes, Fact, Grade, REFUSE, Role, look_up, look_up_phrases,
+};
 pub(crate) use self::column::{ColumnMap, SheetMap, ValueGuess};
+pub(crate) use self::field::{Field, Qualifier, Qualifiers, field_of};
+pub use self::kind::Kind;
+pub(crate) use self::kind::LOAN_CHECKS;
+pub(crate) use self::notation::{
+    DateOrder, Notation, NotationSamples, Sample, Symbol, Unit, band_start, bucket,
+    has_foreign_month, is_figure, is_foreign_date, is_grouped_number,
+};
 pub use self::save::SavedMap;
 pub(crate) use self::save::ToDo;
 pub(crate) use self::setting::NOT_COMPLETE;
 pub use self::setting::{Setting, Sharing};
 pub use self::terms::TermKind;
 pub(crate) use self::terms::{NEUTRAL, SAME_UNIT, SHEET};
-use crate::CodeMeaning;
-use crate::map::code::{Codes, look_up};
-use crate::map::field::{Field, field_of};
-use crate::map::notation::Unit;
 
 /// The newest version of the format. A map without a number has version 1.
 const VERSION: i64 = 2;

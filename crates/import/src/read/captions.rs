@@ -5,9 +5,7 @@ use interlock_tables::{Cause, Outcome, Row, Skip, cause, clean, mask_identifiers
 
 use super::terms::whole_digits;
 use crate::Map;
-use crate::map::field::Field;
-use crate::map::notation::{DateOrder, Notation, is_grouped_number};
-use crate::map::{Setting, TermKind};
+use crate::map::{DateOrder, Field, Notation, Setting, TermKind, is_grouped_number};
 use crate::read::prose::caption::{subject, unit_note};
 use crate::read::prose::list_date::{self, OtherDate, SLACK, dates_in, has_label, other_date};
 use crate::read::status::{DAY, LONGEST_DAY};

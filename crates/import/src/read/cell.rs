@@ -11,9 +11,9 @@ use interlock_tables::{
     moment, month, whole_number,
 };
 
-use crate::map::code::{CellReading, Fact};
-use crate::map::field::{Field, Qualifier, Qualifiers};
-use crate::map::notation::{Notation, Symbol, Unit, band_start, bucket};
+use crate::map::{
+    CellReading, Fact, Field, Notation, Qualifier, Qualifiers, Symbol, Unit, band_start, bucket,
+};
 use crate::read::prose::list_date::dates_in;
 use crate::read::status::in_quotes;
 

@@ -8,8 +8,7 @@ use interlock_record::Time;
 use interlock_tables::{Cause, cause};
 
 use crate::Status;
-use crate::map::code::{Fact, Role};
-use crate::map::field::{Field, Qualifier};
+use crate::map::{Fact, Field, Qualifier, Role};
 use crate::read::reader::Unusable;
 use crate::read::{Cell, Fields, Stated, contradiction};
 

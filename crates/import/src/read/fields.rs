@@ -5,10 +5,7 @@ use interlock_tables::{Cause, Row, cause, clean};
 
 use super::cell::{Cell, Label, Stated, Title, due_instalment};
 use super::column::Column;
-use crate::map::code::REFUSE;
-use crate::map::field::{Field, Qualifier};
-use crate::map::kind::LOAN_CHECKS;
-use crate::map::notation::DateOrder;
+use crate::map::{DateOrder, Field, LOAN_CHECKS, Qualifier, REFUSE};
 use crate::read::borrower::{IdentifierUse, check_rounding, identifiers};
 use crate::read::items::Identifier;
 use crate::read::status::{in_quotes, is_harmless};

@@ -8,10 +8,7 @@ use interlock_tables::{
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS};
 use super::{Column, Mapping, mask_caption};
-use crate::map::code::look_up;
-use crate::map::field::{Field, field_of};
-use crate::map::notation::{DateOrder, Sample, Unit};
-use crate::map::{IGNORE, Setting};
+use crate::map::{DateOrder, Field, IGNORE, Sample, Setting, Unit, field_of, look_up};
 use crate::read::status::in_quotes;
 use crate::{Error, Kind, TermKind};
 

@@ -4,9 +4,7 @@ use interlock_tables::{Outcome, Row, Skip, clean, is_placeholder};
 
 use super::captions::{CaptionPosition, MAX_CAPTIONS, text_of};
 use super::{Column, Mapping, mask_caption};
-use crate::map::NEUTRAL;
-use crate::map::code::look_up;
-use crate::map::field::Field;
+use crate::map::{Field, NEUTRAL, look_up};
 use crate::read::prose::caption::subject;
 use crate::{Kind, TermKind};
 

@@ -1,26 +1,27 @@
 //! Turns the rows of a table into typed [`Fields`], by its map. The readers of rows see no title
 //! and no code.
 
-pub(crate) mod borrower;
+mod borrower;
 mod captions;
 mod cell;
 mod checks;
 mod column;
 mod fields;
 mod fit;
-pub(crate) mod items;
+mod items;
 mod labels;
 pub(crate) mod prose;
-pub(crate) mod reader;
-pub(crate) mod rows;
-pub(crate) mod source;
-pub(crate) mod status;
+mod reader;
+mod rows;
+mod source;
+mod status;
 mod terms;
-pub(crate) mod unread;
+mod unread;
 
 use interlock_record::Time;
 use interlock_tables::{Cause, ColumnUsage, Formatted, Row, Skip, cause, clean, is_rounded_id};
 
+pub(crate) use self::borrower::IdentifierUse;
 use self::captions::{CaptionPosition, Captions};
 pub(crate) use self::captions::{ImportDate, mask_caption};
 use self::cell::Label;
@@ -28,13 +29,19 @@ pub(crate) use self::cell::{Cell, Stated, Title, contradiction, due_instalment};
 pub(crate) use self::column::{Column, FileCode};
 pub(crate) use self::fields::Fields;
 pub use self::fit::Guesses;
+pub(crate) use self::items::{Identifier, ItemId, Items, Text, hash, sort_by_preference, subjects};
+pub(crate) use self::reader::{Reader, Unusable, Usable};
+pub(crate) use self::rows::RowId;
+pub use self::rows::{Counts, Remark, RowOutcome, Rows};
+pub(crate) use self::source::ADDED_TITLES;
+pub use self::source::Source;
+pub(crate) use self::status::{DAY, LONGEST_DAY, agreed_status, quoted};
 use self::terms::{CellTerms, SUBJECTS};
-use crate::map::SheetMap;
-use crate::map::code::CellReading;
-use crate::map::field::{Field, Qualifiers};
-use crate::map::notation::{NotationSamples, Unit, has_foreign_month};
+pub(crate) use self::unread::UnreadLoans;
+use crate::map::{
+    CellReading, Field, NotationSamples, Qualifiers, SheetMap, Unit, has_foreign_month,
+};
 use crate::read::prose::caption::multiple;
-use crate::read::source::ADDED_TITLES;
 use crate::{Kind, Map, Status, TermKind};
 
 /// A map applied to one file, and what the rows so far have shown.

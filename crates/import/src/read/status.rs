@@ -6,7 +6,7 @@ use interlock_tables::{Cause, Detail, Place, cause, digit_count};
 use unicode_normalization::char::is_combining_mark;
 
 use crate::Status;
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::read::{Fields, Stated, contradiction};
 
 pub(crate) const DAY: Span = Span::from_days(1);

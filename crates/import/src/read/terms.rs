@@ -6,10 +6,9 @@ use interlock_tables::{digit_count, written_dates};
 
 use super::captions::{Caption, CaptionPosition};
 use super::{Cell, Mapping, mask_caption};
-use crate::map::code::Fact;
-use crate::map::field::{Field, Qualifier};
-use crate::map::notation::{Notation, Unit, has_foreign_month};
-use crate::map::{NEUTRAL, SAME_UNIT, SHEET};
+use crate::map::{
+    Fact, Field, NEUTRAL, Notation, Qualifier, SAME_UNIT, SHEET, Unit, has_foreign_month,
+};
 use crate::read::prose::caption::{is_borrowers, multiple, unit_note};
 use crate::read::prose::remarks;
 use crate::{Kind, TermKind};

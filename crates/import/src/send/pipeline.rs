@@ -8,7 +8,7 @@ use futures_util::{StreamExt as _, stream};
 use interlock_client::Error;
 
 use crate::node::MAX_BATCH;
-use crate::read::items::ItemId;
+use crate::read::ItemId;
 
 /// How many independent batches are sent at once.
 const MAX_IN_FLIGHT: usize = 8;

@@ -4,8 +4,8 @@ use interlock_record::Country;
 
 use super::drafts::{parsed, reports};
 use super::{loan_list, source, source_in};
-use crate::map::kind::LOAN_CHECKS;
-use crate::read::items::hash;
+use crate::map::LOAN_CHECKS;
+use crate::read::hash;
 use crate::{Draft, Kind, Map};
 
 /// The reports of rows whose last cell has this entry.

@@ -7,7 +7,7 @@ use rust_xlsxwriter::{ExcelDateTime, Format, Workbook, XlsxError};
 use super::drafts::{confirmed, parsed, reports};
 use super::{ID, loan_list, loans, options, source, workbook_source};
 use crate::loans::LoanList;
-use crate::read::items::hash;
+use crate::read::hash;
 use crate::{CodeMeaning, Draft, Error, Kind, Map};
 
 const MAP: &str = "version = 2\nconfirmed = true\ndate_format = 'DMY'\ndecimal_mark = ','\namount_unit = 1000\n\

@@ -5,7 +5,7 @@ use crate::activity::Book;
 use crate::customers::CustomerList;
 use crate::guess::draft::ColumnDoubt;
 use crate::loans::LoanList;
-use crate::map::code::BLANK;
+use crate::map::BLANK;
 use crate::{Draft, Entry, EntryId, Error, Kind, Map, Setting, Source};
 
 /// Each loan's number, state, days and overdue amount, then the refused rows; or the error.

@@ -23,7 +23,7 @@ use self::drafts::accepted;
 use crate::activity::Book;
 use crate::customers::CustomerList;
 use crate::loans::{LoanList, Options, Quota, hourly_quota};
-use crate::read::items::{Items, Text};
+use crate::read::{Items, Text};
 use crate::{Draft, Error, Input, Kind, Map, NodeContext, RowOutcome, Source};
 
 const ID: &str = "11010519491231002X";

@@ -6,10 +6,7 @@ use interlock_i18n::{Message, msg};
 
 use super::entries::{COMMON_UNIT, HIDDEN_ROWS};
 use super::{Draft, EntryId};
-use crate::map::IGNORE;
-use crate::map::code::{CodeMeaning, look_up};
-use crate::map::field::Field;
-use crate::map::notation::Unit;
+use crate::map::{CodeMeaning, Field, IGNORE, Unit, look_up};
 use crate::{Setting, Status, TermKind};
 
 impl Draft {

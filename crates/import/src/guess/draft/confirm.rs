@@ -4,10 +4,7 @@ use itertools::Itertools as _;
 
 use super::{Draft, DraftColumn};
 use crate::guess::vocabulary::hints;
-use crate::map::code::look_up;
-use crate::map::field::{Field, Qualifier, field_of};
-use crate::map::notation::Unit;
-use crate::map::{GuessedEntries, IGNORE};
+use crate::map::{Field, GuessedEntries, IGNORE, Qualifier, Unit, field_of, look_up};
 use crate::{Error, Map, SavedMap, Setting, Source};
 
 impl Draft {

@@ -13,8 +13,7 @@ use super::profile::{Profile, Profiles, RowGroup};
 use super::{ColumnDoubt, Draft, DraftColumn};
 use crate::Kind;
 use crate::guess::vocabulary::hints::Hints;
-use crate::map::IGNORE;
-use crate::map::field::Field;
+use crate::map::{Field, IGNORE};
 use crate::read::{Column, Mapping};
 
 /// The most characters of a number that may count a customer's loans.

@@ -2,7 +2,7 @@
 
 use super::{Draft, DraftColumn};
 use crate::Setting;
-use crate::map::field::{Field, Qualifier};
+use crate::map::{Field, Qualifier};
 
 impl Draft {
     /// The positions of the columns that have a unit of their own, or may need one because

@@ -8,8 +8,7 @@ use super::entry::{Choice, Control, Entry, EntryId, Round, Section};
 use super::form::{Form, FormField};
 use super::wording::{self, field_label, samples, shown};
 use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting, DraftTerm};
-use crate::map::IGNORE;
-use crate::map::field::Field;
+use crate::map::{Field, IGNORE};
 use crate::{Kind, Setting, Status};
 
 /// The choice for a column without a unit of its own.

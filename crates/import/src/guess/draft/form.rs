@@ -12,8 +12,7 @@ use interlock_tables::{Concern, usual_name};
 use super::profile::ValueType;
 use super::wording::shown;
 use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting};
-use crate::map::field::Qualifier;
-use crate::map::{IGNORE, Sharing};
+use crate::map::{IGNORE, Qualifier, Sharing};
 use crate::{Kind, Setting, Status};
 
 const LOAN: &str = "loan";

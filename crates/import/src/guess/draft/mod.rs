@@ -25,8 +25,7 @@ use self::form::Form;
 use self::profile::ValueType;
 use self::settings::DraftSetting;
 pub use self::wording::{field_label, shown};
-use crate::map::code::Codes;
-use crate::map::field::{Field, Qualifiers};
+use crate::map::{Codes, Field, Qualifiers};
 use crate::{CodeMeaning, Error, Kind, Map, NodeContext, Source, Status, TermKind};
 
 /// How a file is read with a map, and what that leaves open.

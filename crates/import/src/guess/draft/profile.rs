@@ -10,11 +10,8 @@ use interlock_tables::{
 use crate::guess::vocabulary::hints::Hints;
 use crate::guess::vocabulary::qualifiers::{qualifier, titled_qualifier};
 use crate::guess::vocabulary::values::{of_unread, yes_or_no};
-use crate::map::code::{CellReading, Grade};
-use crate::map::field::Field;
-use crate::map::notation::{is_figure, is_foreign_date};
-use crate::read::items::hash;
-use crate::read::{Cell, Column, Mapping};
+use crate::map::{CellReading, Field, Grade, is_figure, is_foreign_date};
+use crate::read::{Cell, Column, Mapping, hash};
 use crate::{Kind, Status};
 
 /// How many different values of a column are shown.

@@ -2,8 +2,7 @@
 
 use super::profile::Profiles;
 use super::survey::{mask_cell, mask_figure};
-use crate::map::field::Field;
-use crate::map::fingerprint;
+use crate::map::{Field, fingerprint};
 use crate::read::{Column, Mapping};
 use crate::{Kind, NodeContext, Setting};
 

@@ -11,10 +11,8 @@ use interlock_tables::{
 use super::profile::{MAX_MARK_CHARS, Profile, Profiles, ValueType};
 use super::{ColumnDoubt, Draft, DraftCode, DraftColumn, DraftTerm, settings};
 use crate::guess::vocabulary::values;
-use crate::map::IGNORE;
-use crate::map::field::{Field, Qualifier, field_of};
-use crate::read::source::ADDED_TITLES;
-use crate::read::{Column, FileCode, Mapping, mask_caption};
+use crate::map::{Field, IGNORE, Qualifier, field_of};
+use crate::read::{ADDED_TITLES, Column, FileCode, Mapping, mask_caption};
 use crate::{Error, Kind, Map, Source, TermKind, guess};
 
 const MIN_PHONE_DIGITS: usize = 9;

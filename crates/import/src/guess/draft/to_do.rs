@@ -8,8 +8,7 @@ use interlock_tables::{digit_count, is_placeholder, mask_identifiers};
 use super::form::{AMOUNT, DAYS, LIST_DAY, OVERDUE_SINCE};
 use super::profile::ValueType;
 use super::{Draft, DraftColumn, Entry, EntryId, Round};
-use crate::map::ToDo;
-use crate::map::field::Field;
+use crate::map::{Field, ToDo};
 use crate::{Error, Setting, Source, TermKind};
 
 /// How often a file is inspected, each time with provisional answers to the questions so far.

@@ -6,8 +6,7 @@ use interlock_tables::{Concern, identifier_column, mask_identifiers};
 
 use super::entries::COMMON_UNIT;
 use super::{ColumnDoubt, Draft, DraftColumn, DraftSetting};
-use crate::map::code::BLANK;
-use crate::map::{IGNORE, NOT_COMPLETE};
+use crate::map::{BLANK, IGNORE, NOT_COMPLETE};
 use crate::{Setting, Status};
 
 /// The most characters of a title or a code that are shown. Long titles often differ only at the end.

@@ -4,8 +4,7 @@ use interlock_tables::{folded, has_word, names_party};
 
 use super::role::{is_beside_phone, is_own_relationship};
 use super::titles::{counts_days, is_of_interest, is_unrelated, recognise, recognise_value};
-use crate::map::field::{Field, Qualifier, Qualifiers};
-use crate::map::notation::Unit;
+use crate::map::{Field, Qualifier, Qualifiers, Unit};
 use crate::read::Mapping;
 use crate::read::prose::caption::multiple;
 use crate::read::prose::remarks::says_impersonated;

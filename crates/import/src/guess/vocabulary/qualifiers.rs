@@ -2,7 +2,7 @@
 
 use interlock_tables::{document_type, has_digit, has_word, is_currency_sign};
 
-use crate::map::field::Field;
+use crate::map::Field;
 use crate::read::prose::caption::unit_note;
 
 /// Codes of ISO 4217, and the usual abbreviations and names of currencies and their units.

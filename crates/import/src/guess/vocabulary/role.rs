@@ -3,7 +3,7 @@
 use interlock_tables::{consists_of, folded, has_word, names_party, names_staff};
 
 use super::values::yes_or_no;
-use crate::map::code::Role;
+use crate::map::Role;
 
 const OTHER_ROLES: &str = "保证 担保 抵押 质押 出质 共同 共借 共有 配偶 联系人 附属卡 guarant surety coborrower cosigner \
     joint mortgagor pledgor spouse contact authorizeduser authoriseduser";

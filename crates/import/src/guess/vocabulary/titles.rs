@@ -7,8 +7,7 @@ use interlock_tables::{consists_of, folded, has_word};
 
 use super::columns::STATUS_COLUMN;
 use super::role::is_relationship;
-use crate::map::field::Field;
-use crate::map::notation::{band_start, bucket};
+use crate::map::{Field, band_start, bucket};
 
 /// The checks whose names are titles too.
 const SELF_NAMED: &[Field] = &[

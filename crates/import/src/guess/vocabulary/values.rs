@@ -10,8 +10,7 @@ use super::hints::{Hints, Topic, is_currency};
 use super::role;
 use super::titles::recognise_value;
 use crate::Status;
-use crate::map::code::{BLANK, CellReading, CodeMeaning, Fact, Grade, REFUSE, Role};
-use crate::map::field::Field;
+use crate::map::{BLANK, CellReading, CodeMeaning, Fact, Field, Grade, REFUSE, Role};
 use crate::read::prose::caption::unit_note;
 use crate::read::prose::remarks::{
     SOLD, WRITTEN_OFF, compact, says_disposed, says_enforced, says_impersonated, says_repaid,

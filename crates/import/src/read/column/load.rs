@@ -4,9 +4,10 @@ use interlock_record::{Measure, find_identifier};
 use interlock_tables::{Formatted, Row, has_digit, is_moment, is_no_date, is_placeholder, term};
 
 use super::{Column, CurrentCell, FileCode};
-use crate::map::code::{BLANK, CellReading, CodeMeaning, REFUSE, look_up, look_up_phrases};
-use crate::map::field::{Field, Qualifier};
-use crate::map::notation::{is_figure, is_foreign_date};
+use crate::map::{
+    BLANK, CellReading, CodeMeaning, Field, Qualifier, REFUSE, is_figure, is_foreign_date, look_up,
+    look_up_phrases,
+};
 use crate::read::cell::{Cell, Label};
 use crate::read::prose::remarks;
 use crate::read::status::MAX_CODE_CHARS;

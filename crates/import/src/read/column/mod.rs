@@ -9,10 +9,9 @@ use interlock_tables::{
 };
 
 use super::cell::{Label, Title};
-use crate::map::code::{BLANK, CellReading, CodeMeaning, Codes};
-use crate::map::field::{Field, Qualifier};
-use crate::map::notation::Unit;
-use crate::map::{ColumnMap, ValueGuess};
+use crate::map::{
+    BLANK, CellReading, CodeMeaning, Codes, ColumnMap, Field, Qualifier, Unit, ValueGuess,
+};
 use crate::read::status::is_harmless;
 use crate::{Map, Status};
 

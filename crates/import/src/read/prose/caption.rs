@@ -4,7 +4,7 @@
 
 use interlock_tables::{clean, consists_of, folded, has_word};
 
-use crate::map::field::Field;
+use crate::map::Field;
 
 /// Lists of loans that left the books without the borrower having repaid them.
 const DISPOSED: &str =

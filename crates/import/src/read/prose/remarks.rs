@@ -2,7 +2,7 @@
 
 use interlock_tables::{has_word, says_ended, states};
 
-use crate::map::code::{CellReading, Fact};
+use crate::map::{CellReading, Fact};
 
 /// Texts that mean a write-off at every lender, in their [`compact`] form.
 pub(crate) const WRITTEN_OFF: &str =

@@ -82,6 +82,14 @@ pub struct Fetched {
 }
 
 impl Position {
+    pub(crate) fn from_row(row: &Row) -> Result<Self, Error> {
+        Ok(Self {
+            cluster: array(row, "cluster")?,
+            step: unsigned(row, "step")?,
+            hash: array(row, "hash")?,
+        })
+    }
+
     pub(crate) fn start(cluster: [u8; 16]) -> Self {
         Self {
             cluster,
@@ -121,11 +129,7 @@ impl Head {
             return Err(Error::NewerSchema(schema.unsigned_abs()));
         }
         Ok(Self {
-            position: Position {
-                cluster: array(row, "cluster")?,
-                step: unsigned(row, "step")?,
-                hash: array(row, "hash")?,
-            },
+            position: Position::from_row(row)?,
             term: unsigned(row, "term")?,
             version: unsigned(row, "version")?,
             leader: column(row, "leader")?,

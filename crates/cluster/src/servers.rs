@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use crate::connection::{Connection, Failure, Parameters, TIMEOUT, no_answer, race};
-use crate::database::{HALT_IF_LACKING, LACKS, array, bigint, column, unsigned};
+use crate::database::{HALT_IF_LACKING, LACKS, bigint, column};
 use crate::settings::Server;
 use crate::{Error, Position, Settings};
 
@@ -320,11 +320,7 @@ impl Progress {
         };
         let Some(row) = &row else { return Ok(None) };
         Ok(Some(Self {
-            head: Position {
-                cluster: array(row, "cluster")?,
-                step: unsigned(row, "step")?,
-                hash: array(row, "hash")?,
-            },
+            head: Position::from_row(row)?,
             is_halted: column(row, "is_halted")?,
             lease: (column(row, "term")?, column(row, "version")?),
             epoch_started_at: column(row, "epoch_started_at")?,

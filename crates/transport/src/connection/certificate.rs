@@ -4,10 +4,10 @@
 //! Written by hand because the extension's name has an arc of 128 bits, and the writers at hand end
 //! at 64.
 
-use interlock_record::{FeedId, Time};
+use interlock_record::Time;
 use rcgen::{KeyPair, PublicKeyData as _, SigningKey as _};
 
-use super::binding::{BINDING_OID_DER, transport_key_digest};
+use super::binding::{BINDING_OID_DER, Binding, transport_key_digest};
 
 const INTEGER: u8 = 0x02;
 const BIT_STRING: u8 = 0x03;
@@ -44,24 +44,22 @@ pub(super) fn element(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
     out
 }
 
-/// Fields for people who read a certificate (`openssl x509 -text`); nodes ignore them.
-pub(super) struct Label {
-    pub(super) feed: FeedId,
-    pub(super) not_before: Time,
-    pub(super) not_after: Time,
-}
-
-/// A self-signed certificate of `key` with the binding in its extension.
+/// A self-signed certificate of `key` with the `signed` binding in its extension. Its name and dates repeat
+/// `binding` for people (`openssl x509 -text`); nodes ignore them.
 ///
 /// # Errors
 /// When the key cannot sign.
-pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
+pub(super) fn write(
+    key: &KeyPair,
+    binding: &Binding,
+    signed: &[u8],
+) -> Result<Vec<u8>, rcgen::Error> {
     let spki = key.subject_public_key_info();
     let extension = element(
         SEQUENCE,
         &[
             &element(OBJECT_IDENTIFIER, &[&BINDING_OID_DER]),
-            &element(OCTET_STRING, &[&element(OCTET_STRING, &[binding])]),
+            &element(OCTET_STRING, &[&element(OCTET_STRING, &[signed])]),
         ],
     );
 
@@ -69,7 +67,7 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
         SEQUENCE,
         &[
             &element(OBJECT_IDENTIFIER, &[&COMMON_NAME]),
-            &element(UTF8_STRING, &[label.feed.to_string().as_bytes()]),
+            &element(UTF8_STRING, &[binding.feed.to_string().as_bytes()]),
         ],
     );
     let name = element(SEQUENCE, &[&element(SET, &[&common_name])]);
@@ -81,7 +79,10 @@ pub(super) fn write(key: &KeyPair, label: &Label, binding: &[u8]) -> Result<Vec<
             &element(INTEGER, &[&serial(&spki)]),
             &ED25519,
             &name,
-            &element(SEQUENCE, &[&date(label.not_before), &date(label.not_after)]),
+            &element(
+                SEQUENCE,
+                &[&date(binding.not_before), &date(binding.not_after)],
+            ),
             &name,
             &spki,
             &element(EXTENSIONS, &[&element(SEQUENCE, &[&extension])]),

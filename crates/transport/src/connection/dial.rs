@@ -1,7 +1,7 @@
 //! Dialing: one connection to one member, with both certificates verified before it is used.
 
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
@@ -20,6 +20,7 @@ use super::tls::HandshakeError;
 use super::tls::{ALPN, CALLBACK_ALPN, PeerVerifier, client_config};
 use super::verify_certificate::PeerIdentity;
 use super::{Network, Transport};
+use crate::system::Mutex;
 
 /// How long TCP may take to a member's address, look-up of the name included.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -121,7 +122,7 @@ impl<N: Network> Transport<N> {
         member: MemberId,
     ) -> Result<PeerConnection<N::Stream>, DialError> {
         let (stream, peer) = self.connect(address, member, CALLBACK_ALPN).await?;
-        Ok(PeerConnection::outbound(stream.into(), peer))
+        Ok(PeerConnection::new(stream.into(), peer))
     }
 
     /// A channel to a nearby node of `member`, which connects whenever it has to. A call that fails
@@ -192,7 +193,7 @@ impl Dialled {
         let (stream, connection) = Closing::new(stream);
         let once = Mutex::new(Some(TokioIo::new(stream)));
         let connector = tower::service_fn(move |_: Uri| {
-            let stream = once.lock().unwrap_or_else(PoisonError::into_inner).take();
+            let stream = once.lock().take();
             std::future::ready(stream.ok_or(DialError::Over))
         });
         let endpoint = with_client_limits(Endpoint::from_static(NO_ORIGIN));

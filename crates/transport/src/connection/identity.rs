@@ -14,7 +14,7 @@ use rustls::sign::CertifiedKey;
 use tokio::sync::watch;
 
 use super::binding::{Binding, SignedBinding, transport_key_digest};
-use super::certificate::{self, Label};
+use super::certificate;
 
 /// No transport identity could be made.
 #[derive(Debug, thiserror::Error)]
@@ -51,12 +51,8 @@ impl TransportIdentity {
         let key = KeyPair::generate_for(&PKCS_ED25519).map_err(failed)?;
         let transport_key = transport_key_digest(&key.subject_public_key_info());
         let signed = SignedBinding::sign(binding, transport_key, signer)?;
-        let label = Label {
-            feed: binding.feed,
-            not_before: binding.not_before,
-            not_after: binding.not_after,
-        };
-        let certificate = certificate::write(&key, &label, &signed.encode()).map_err(failed)?;
+
+        let certificate = certificate::write(&key, &binding, &signed.encode()).map_err(failed)?;
         Self::assemble(binding, &key, certificate)
     }
 

@@ -115,9 +115,7 @@ impl<L: Listener> Stream for Incoming<L> {
             if open.handshakes.len() >= open.max_handshakes {
                 return Poll::Pending;
             }
-            if let Err(err) = ready!(open.poll_accept(cx)) {
-                return Poll::Ready(Some(Err(err)));
-            }
+            ready!(open.poll_accept(cx))?;
         }
     }
 }
@@ -137,14 +135,10 @@ impl<L: Listener> OpenListener<L> {
                 let verifier = self.verifier.clone();
                 self.handshakes.spawn(async move {
                     let handshake = accept_tls(stream, acceptor, verifier);
-                    match timeout(HANDSHAKE_TIMEOUT, handshake).await {
-                        Ok(Ok(connection)) => Ok(connection),
-                        Ok(Err(why)) => Err(RefusedConnection { remote, why }),
-                        Err(_) => Err(RefusedConnection {
-                            remote,
-                            why: HandshakeError::TimedOut,
-                        }),
-                    }
+                    timeout(HANDSHAKE_TIMEOUT, handshake)
+                        .await
+                        .unwrap_or(Err(HandshakeError::TimedOut))
+                        .map_err(|why| RefusedConnection { remote, why })
                 });
                 Poll::Ready(Ok(()))
             }
@@ -167,11 +161,7 @@ async fn accept_tls<S: AsyncRead + AsyncWrite + Unpin>(
 ) -> Result<PeerConnection<S>, HandshakeError> {
     let stream = acceptor.accept(stream).await?;
     let peer = verifier.peer_of(stream.get_ref().1)?;
-    Ok(PeerConnection {
-        stream: stream.into(),
-        peer,
-        held: None,
-    })
+    Ok(PeerConnection::new(stream.into(), peer))
 }
 
 /// A connection from a member. Services find its [`PeerIdentity`] in a request's extensions.
@@ -183,8 +173,7 @@ pub struct PeerConnection<S> {
 }
 
 impl<S> PeerConnection<S> {
-    /// A connection that this node opened in order to serve `peer`.
-    pub(super) const fn outbound(stream: TlsStream<S>, peer: PeerIdentity) -> Self {
+    pub(super) const fn new(stream: TlsStream<S>, peer: PeerIdentity) -> Self {
         Self {
             stream,
             peer,

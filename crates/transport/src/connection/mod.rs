@@ -59,6 +59,26 @@ pub trait Roster: Send + Sync {
     fn key(&self, feed: FeedId) -> Option<PublicKey>;
 }
 
+/// A roster of one feed, whatever the charter says.
+pub struct SingleKey {
+    /// The consortium that this node belongs to.
+    pub consortium: ConsortiumId,
+    /// The only feed whose node may connect.
+    pub feed: FeedId,
+    /// That feed's key.
+    pub key: PublicKey,
+}
+
+impl Roster for SingleKey {
+    fn consortium(&self) -> ConsortiumId {
+        self.consortium
+    }
+
+    fn key(&self, feed: FeedId) -> Option<PublicKey> {
+        (feed == self.feed).then_some(self.key)
+    }
+}
+
 /// Connects a node with others: it [listens](Self::listen) and [dials](Dial::dial).
 #[derive(Clone)]
 pub struct Transport<N> {

@@ -132,14 +132,7 @@ fn alternate_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let (preferred, others): (Vec<_>, Vec<_>) = addresses
         .into_iter()
         .partition(|address| address.is_ipv4() == first);
-    let mut others = others.into_iter();
-    let mut alternating = Vec::new();
-    for address in preferred {
-        alternating.push(address);
-        alternating.extend(others.next());
-    }
-    alternating.extend(others);
-    alternating
+    itertools::interleave(preferred, others).collect()
 }
 
 /// One error for all addresses. Where there are several it names each.

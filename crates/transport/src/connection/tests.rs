@@ -21,7 +21,7 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
 use super::binding::{SignedBinding, transport_key_digest};
-use super::certificate::{self, Label};
+use super::certificate;
 use super::*;
 use crate::system::clock::Clock;
 
@@ -87,18 +87,8 @@ fn forged(named: &KeyPair, written_for: &KeyPair, held: &KeyPair) -> TransportId
     let signed = SignedBinding::sign(binding, transport_key, &key("acme"))
         .expect("it signs")
         .encode();
-    let Binding {
-        feed,
-        not_before,
-        not_after,
-        ..
-    } = binding;
-    let label = Label {
-        feed,
-        not_before,
-        not_after,
-    };
-    let certificate = certificate::write(written_for, &label, &signed).expect("a certificate");
+
+    let certificate = certificate::write(written_for, &binding, &signed).expect("a certificate");
     TransportIdentity::assemble(binding, held, certificate).expect("an identity")
 }
 

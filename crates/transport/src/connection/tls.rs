@@ -1,7 +1,6 @@
 //! TLS between nodes: the settings of both ends, the verifiers that call [`verify_certificate()`]
 //! in a handshake, and the errors of a handshake.
 
-use std::error::Error as StdError;
 use std::sync::Arc;
 use std::{fmt, io};
 
@@ -98,11 +97,8 @@ fn no_tls12() -> Result<HandshakeSignatureValid, Error> {
     Err(PeerMisbehaved::SignedHandshakeWithUnadvertisedSigScheme.into())
 }
 
-/// What a server accepts: any member of the roster.
-#[derive(Debug)]
-struct AnyMember(PeerVerifier);
-
-impl ClientCertVerifier for AnyMember {
+/// A server accepts any member of the roster.
+impl ClientCertVerifier for PeerVerifier {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
         &[]
     }
@@ -113,7 +109,7 @@ impl ClientCertVerifier for AnyMember {
         _: &[CertificateDer<'_>],
         _: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        self.0.verify(certificate).map_err(into_tls_error)?;
+        self.verify(certificate).map_err(into_tls_error)?;
         Ok(ClientCertVerified::assertion())
     }
 
@@ -132,12 +128,11 @@ impl ClientCertVerifier for AnyMember {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.0
-            .verify_handshake_signature(message, certificate, signature)
+        self.verify_handshake_signature(message, certificate, signature)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.algorithms.supported_schemes()
+        self.algorithms.supported_schemes()
     }
 }
 
@@ -159,11 +154,9 @@ impl ServerCertVerifier for OneMember {
     ) -> Result<ServerCertVerified, Error> {
         let peer = self.verifier.verify(certificate).map_err(into_tls_error)?;
         if peer.member() != self.member {
-            let dialled = self.member;
-            let answered = peer.feed();
             return Err(into_tls_error(PeerRefused::WrongMember {
-                dialled,
-                answered,
+                dialled: self.member,
+                answered: peer.feed(),
             }));
         }
         Ok(ServerCertVerified::assertion())
@@ -198,7 +191,7 @@ pub(super) fn server_config(credentials: Arc<Credentials>, verifier: PeerVerifie
     let mut config = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .expect("ring has cipher suites for TLS 1.3")
-        .with_client_cert_verifier(Arc::new(AnyMember(verifier)))
+        .with_client_cert_verifier(Arc::new(verifier))
         .with_cert_resolver(credentials);
     config.alpn_protocols = vec![ALPN.to_vec(), CALLBACK_ALPN.to_vec()];
     config.session_storage = Arc::new(NoServerSessionStorage {});
@@ -289,6 +282,5 @@ impl From<io::Error> for HandshakeError {
 /// Wraps a refusal so that it gets through rustls, from the verifier to the result of the
 /// handshake.
 fn into_tls_error(refused: PeerRefused) -> Error {
-    let reason: Arc<dyn StdError + Send + Sync> = Arc::new(refused);
-    Error::InvalidCertificate(CertificateError::Other(OtherError(reason)))
+    Error::InvalidCertificate(CertificateError::Other(OtherError(Arc::new(refused))))
 }

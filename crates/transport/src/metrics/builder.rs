@@ -59,6 +59,11 @@ impl MetricsBuilder {
         self.registry.register(name, help, gauge);
     }
 
+    /// A gauge that is 1 while a condition holds, and otherwise 0.
+    pub fn condition(&mut self, name: &str, help: &str, holds: bool) {
+        self.gauge(name, help, holds.into());
+    }
+
     /// A counter for each set of labels.
     pub fn counters(
         &mut self,

@@ -147,6 +147,11 @@ impl std::fmt::Debug for Clock {
     }
 }
 
+/// A span as timers take it.
+pub const fn duration(span: Span) -> Duration {
+    Duration::from_micros(span.micros().unsigned_abs())
+}
+
 /// The system's time. A clock before 1970 or after 9999 counts as 1970.
 ///
 /// # Panics

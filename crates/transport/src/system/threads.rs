@@ -11,6 +11,7 @@ use std::pin::Pin;
 use tokio::runtime::{Builder, Handle, RuntimeFlavor};
 use tokio::sync::{Semaphore, oneshot};
 use tokio::task::{JoinError, block_in_place};
+use tokio_util::sync::CancellationToken;
 
 /// The most items of a request that are processed on an async worker. Each takes some microseconds.
 const MAX_INLINE_ITEMS: usize = 32;
@@ -68,6 +69,11 @@ pub fn spawn_thread<T: Send + 'static>(
         thread.spawn(move || runtime.block_on(task))?;
     }
     Ok(result)
+}
+
+/// Runs a task until it ends or the node shuts down, which drops it wherever it is waiting.
+pub async fn until_shutdown(shutdown: CancellationToken, task: impl Future<Output = ()>) {
+    shutdown.run_until_cancelled(task).await;
 }
 
 fn is_single() -> bool {

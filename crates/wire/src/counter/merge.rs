@@ -3,7 +3,7 @@
 use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
-use super::{Entry, EntryCopy, EntryDispute, MAX_EARLIER_DISPUTES, Tombstone};
+use super::{Copies, Entry, EntryCopy, EntryDispute, MAX_EARLIER_DISPUTES, Tombstone};
 use crate::v1::{ActivityKind, Outcome, WithdrawCause};
 
 impl EntryCopy {
@@ -18,6 +18,13 @@ impl EntryCopy {
             .first_chunk()
             .copied()
             .map_or(0, u64::from_be_bytes)
+    }
+}
+
+impl Copies {
+    /// The entries of the copies that are not damaged.
+    pub fn read_entries(&self) -> impl Iterator<Item = Entry> {
+        self.entries.iter().filter_map(EntryCopy::read)
     }
 }
 

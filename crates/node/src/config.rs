@@ -242,24 +242,14 @@ impl Config {
             &mut self.api.tokens,
             &mut self.lookups.log,
         ];
-        if let Some(ClusterConfig {
-            keys,
-            password_file,
-            ca_file,
-            ..
-        }) = &mut self.cluster
-        {
-            required.extend(
-                [Some(keys), password_file.as_mut(), ca_file.as_mut()]
-                    .into_iter()
-                    .flatten(),
-            );
+        if let Some(cluster) = &mut self.cluster {
+            required.push(&mut cluster.keys);
+            required.extend(&mut cluster.password_file);
+            required.extend(&mut cluster.ca_file);
         }
-        if let Some(SsoConfig {
-            keys_file, ca_file, ..
-        }) = &mut self.sso
-        {
-            required.extend(keys_file.iter_mut().chain(ca_file));
+        if let Some(sso) = &mut self.sso {
+            required.extend(&mut sso.keys_file);
+            required.extend(&mut sso.ca_file);
         }
         match &mut self.pepper {
             PepperFiles::One(file) => required.push(file),
@@ -307,9 +297,7 @@ impl Config {
 
     /// The file that names the store's last commit: beside what was signed last.
     pub fn last_commit(&self) -> PathBuf {
-        let mut name = self.last_signed.clone().into_os_string();
-        name.push(".commit");
-        name.into()
+        self.last_signed.with_added_extension("commit")
     }
 
     /// Whether the node has a store.

@@ -2,13 +2,13 @@
 
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
 use interlock_node_transport::connection::ALPN;
+use interlock_node_transport::system::Mutex;
 use interlock_outbound::tls::crypto_provider;
 use interlock_record::Time;
-use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
@@ -54,31 +54,20 @@ pub fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<ApiCert
                 "{}: expected certificates, got none",
                 file.display()
             );
-            let verifier =
-                WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone());
+            let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider);
             builder.with_client_cert_verifier(verifier.build()?)
         }
     };
-    let certificate = Arc::new(ApiCertificate::read(files, provider)?);
+    let certificate = Arc::new(ApiCertificate::read(files)?);
     let mut config = builder.with_cert_resolver(certificate.clone());
     config.alpn_protocols = vec![ALPN.to_vec(), HTTP_1_1.to_vec()];
     Ok((TlsAcceptor::from(Arc::new(config)), certificate))
 }
 
-/// Whether a server can start with these files.
-///
-/// # Errors
-/// As [`acceptor`].
-pub(crate) fn check_certificate(files: &ApiTlsFiles) -> anyhow::Result<()> {
-    acceptor(files).map(drop)
-}
-
 /// The certificate and its key, as they are on disk now.
 #[derive(Debug)]
 pub struct ApiCertificate {
-    certificate: PathBuf,
-    key: PathBuf,
-    provider: Arc<CryptoProvider>,
+    files: ApiTlsFiles,
     loaded: Mutex<Loaded>,
 }
 
@@ -95,31 +84,25 @@ struct Loaded {
 type Versions = [Option<(u64, i64, i64)>; 2];
 
 impl ApiCertificate {
-    fn read(files: &ApiTlsFiles, provider: Arc<CryptoProvider>) -> anyhow::Result<Self> {
-        let certificate = files.certificate.clone();
-        let key = files.key.clone();
-        let versions = versions(&certificate, &key);
-        let certified = Arc::new(certified(&certificate, &key, &provider)?);
-        let loaded = Mutex::new(Loaded {
-            certified,
-            versions,
+    fn read(files: &ApiTlsFiles) -> anyhow::Result<Self> {
+        let loaded = Loaded {
+            versions: versions(files),
+            certified: Arc::new(certified(files)?),
             failed: false,
-        });
+        };
         Ok(Self {
-            certificate,
-            key,
-            provider,
-            loaded,
+            files: files.clone(),
+            loaded: Mutex::new(loaded),
         })
     }
 
     /// What clients are shown now.
     fn current(&self) -> Arc<CertifiedKey> {
-        let versions = versions(&self.certificate, &self.key);
-        let mut loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        let versions = versions(&self.files);
+        let mut loaded = self.loaded.lock();
         let changed = versions != loaded.versions;
         if changed || loaded.failed {
-            let read = certified(&self.certificate, &self.key, &self.provider);
+            let read = certified(&self.files);
             loaded.versions = versions;
             loaded.failed = read.is_err();
             match read {
@@ -166,8 +149,8 @@ fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, pem::E
     CertificateDer::pem_slice_iter(&text).collect()
 }
 
-fn versions(certificate: &Path, key: &Path) -> Versions {
-    [certificate, key].map(|file| {
+fn versions(files: &ApiTlsFiles) -> Versions {
+    [&files.certificate, &files.key].map(|file| {
         file.metadata()
             .ok()
             .map(|it| (it.ino(), it.ctime(), it.ctime_nsec()))
@@ -175,9 +158,9 @@ fn versions(certificate: &Path, key: &Path) -> Versions {
 }
 
 fn certified(
-    certificate: &Path,
-    key: &Path,
-    provider: &CryptoProvider,
+    ApiTlsFiles {
+        certificate, key, ..
+    }: &ApiTlsFiles,
 ) -> anyhow::Result<CertifiedKey> {
     let chain = read_certificates(certificate)
         .with_context(|| format!("api.certificate: {}", certificate.display()))?;
@@ -190,7 +173,7 @@ fn certified(
         .map_err(pem::Error::Io)
         .and_then(|text| PrivateKeyDer::from_pem_slice(&text))
         .with_context(|| format!("api.key: {}", key.display()))?;
-    CertifiedKey::from_der(chain, secret, provider).with_context(|| {
+    CertifiedKey::from_der(chain, secret, &crypto_provider()).with_context(|| {
         format!(
             "{} and {} do not fit together",
             certificate.display(),

@@ -1,9 +1,10 @@
 //! How many calls came to the API, by method, token and outcome, and how long they took.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use interlock_record::Time;
 use interlock_wire::methods::Method;
 use interlock_wire::v1::Role;
@@ -79,16 +80,12 @@ impl CallCounts {
 
     /// All counts.
     pub fn all(&self) -> Vec<(Kind, u64)> {
-        self.lock().counts.clone().into_iter().collect()
+        self.ended.lock().counts.clone().into_iter().collect()
     }
 
     /// The programs most of whose recent calls have failed, each with the time when that began.
     pub fn failing_callers(&self, now: Time) -> Vec<(String, Time)> {
-        self.lock().recent.failing(now)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, EndedCalls> {
-        self.ended.lock().unwrap_or_else(PoisonError::into_inner)
+        self.ended.lock().recent.failing(now)
     }
 }
 
@@ -117,7 +114,7 @@ impl CountedCall {
     /// The response has begun without an error. A stream has then succeeded, however it ends.
     pub(super) fn note_response(&mut self) {
         if self.timer.is_none() && std::mem::take(&mut self.is_watched) {
-            let recent = &mut self.counts.lock().recent;
+            let recent = &mut self.counts.ended.lock().recent;
             recent.add(self.caller(), self.began, Outcome::Success);
         }
     }
@@ -150,7 +147,7 @@ impl Drop for CountedCall {
             self.counts.durations.observe(self.method, timer.elapsed());
         }
 
-        let mut ended = self.counts.lock();
+        let mut ended = self.counts.ended.lock();
         if self.is_watched {
             ended.recent.add(self.caller(), self.began, self.outcome());
         }

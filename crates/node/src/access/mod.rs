@@ -128,18 +128,14 @@ impl Access {
         let mut call = self.counts.begin(method, rule.map(|(path, _)| path), now);
         // A method without an access rule never reaches the router.
         let rule = rule.ok_or_else(|| Status::unimplemented(""));
-        match rule.and_then(|rule| self.caller(method, rule, headers, (at_socket, now), &mut call))
-        {
-            Ok((caller, stream)) => Ok(AdmittedCall {
-                caller,
-                stream,
-                call,
-            }),
-            Err(status) => {
-                call.code = status.code();
-                Err(status)
-            }
-        }
+        let (caller, stream) = rule
+            .and_then(|rule| self.caller(method, rule, headers, (at_socket, now), &mut call))
+            .inspect_err(|status| call.code = status.code())?;
+        Ok(AdmittedCall {
+            caller,
+            stream,
+            call,
+        })
     }
 
     /// The caller of a call that may be answered, and the stream that it opens.
@@ -212,17 +208,17 @@ impl Access {
             return Err(refusal(ErrorReason::TooManyStreams, why));
         }
 
-        let stream = method
-            .is_some_and(Method::is_stream)
-            .then(|| token.open_stream().ok_or(()));
-        let stream = stream.transpose().map_err(|()| {
+        if !method.is_some_and(Method::is_stream) {
+            return Ok((Caller::Token(token), None));
+        }
+        let stream = token.open_stream().ok_or_else(|| {
             let why = format!(
                 "the token {:?} has reached its limit of open streams",
                 token.shown.name
             );
             refusal_for_now(ErrorReason::TooManyStreams, why, STREAM_RETRY)
         })?;
-        Ok((Caller::Token(token), stream))
+        Ok((Caller::Token(token), Some(stream)))
     }
 }
 

@@ -1,8 +1,8 @@
 //! How many calls a token's holders may make a second.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use tokio::time::Instant;
 
 /// A bucket that holds the calls of one second, and fills up steadily.
@@ -31,7 +31,7 @@ impl Rate {
             return Ok(());
         }
         let most = f64::from(self.per_second);
-        let mut state = self.left.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.left.lock();
         let now = Instant::now();
         let left = now
             .duration_since(state.1)

@@ -8,7 +8,6 @@ use interlock_engine::local::Actor;
 use interlock_oidc::{IdToken, Identity};
 use interlock_record::Time;
 use interlock_wire::{ErrorReason, refusal, refusal_for_withheld_groups, v1};
-use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use super::Token;
@@ -49,12 +48,9 @@ impl Sso {
         self.keys.reload().await
     }
 
-    /// Keeps the provider's keys current until the node shuts down.
-    pub async fn reload_keys(self: Arc<Self>, shutdown: CancellationToken) {
-        tokio::select! {
-            () = self.keys.keep_current() => {}
-            () = shutdown.cancelled() => {}
-        }
+    /// Keeps the provider's keys current until it is dropped.
+    pub async fn reload_keys(self: Arc<Self>) {
+        self.keys.keep_current().await;
     }
 
     /// The reload to wait for, if this is an ID token that names an unknown key.

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, ensure};
+use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::clock::random;
 use interlock_record::{Time, hex};
 use interlock_wire::v1::{self, Role};
@@ -21,7 +22,7 @@ use crate::custody::SecretAccess;
 const PREFIX: &str = "ilk_";
 
 /// A valid credential.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Token {
     /// What others may know of it.
     pub shown: v1::Token,
@@ -42,9 +43,8 @@ struct Usage {
 
 impl Usage {
     fn new(calls_per_second: u32) -> Arc<Self> {
-        let rate = Rate::new(calls_per_second);
         Arc::new(Self {
-            rate,
+            rate: Rate::new(calls_per_second),
             streams: AtomicU32::new(0),
             revoked: watch::Sender::new(false),
         })
@@ -94,17 +94,9 @@ impl Token {
 
     /// The same token with another mark.
     fn marked(&self, holder: &Holder) -> Arc<Self> {
-        let (backend, person) = holder.fields();
-        Arc::new(Self {
-            shown: v1::Token {
-                backend,
-                person,
-                ..self.shown.clone()
-            },
-            sha256: self.sha256.clone(),
-            expires_at: self.expires_at,
-            usage: self.usage.clone(),
-        })
+        let mut token = self.clone();
+        (token.shown.backend, token.shown.person) = holder.fields();
+        Arc::new(token)
     }
 
     pub(super) fn rate(&self) -> &Rate {
@@ -208,13 +200,11 @@ impl TokenStore {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Tokens::new(),
             Err(error) => return Err(error).with_context(wrong),
         };
-        let tokens = Mutex::new(tokens);
-        let writing = Mutex::new(());
         Ok(Self {
             file: file.to_owned(),
-            tokens,
+            tokens: Mutex::new(tokens),
             version: AtomicU64::new(0),
-            writing,
+            writing: Mutex::default(),
         })
     }
 
@@ -224,8 +214,8 @@ impl TokenStore {
     }
 
     pub(super) fn find_by_hash(&self, sha256: &str) -> Option<Arc<Token>> {
-        let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens
+        self.tokens
+            .lock()
             .values()
             .map(|(_, token)| token)
             .find(|token| token.sha256() == Some(sha256))
@@ -253,8 +243,8 @@ impl TokenStore {
     /// If `text` is not a valid file of tokens. Then nothing has changed.
     pub fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
         let mut new = read(text)?;
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = self.writing.lock();
+        let mut tokens = self.tokens.lock();
         let mut has_changed = new.len() != tokens.len();
         for (name, (row, token)) in std::mem::take(&mut *tokens) {
             // One that stays keeps its rate and its open streams.
@@ -279,8 +269,8 @@ impl TokenStore {
 
     /// All tokens, by name.
     pub fn list(&self) -> Vec<v1::Token> {
-        let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens
+        self.tokens
+            .lock()
             .values()
             .map(|(_, token)| token.shown.clone())
             .collect()
@@ -314,7 +304,7 @@ impl TokenStore {
         let token = Token::new(&row).map_err(TokenError::File)?;
         let shown = token.shown.clone();
 
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _writing = self.writing.lock();
         let mut rows = self.rows();
         if rows.iter().any(|other| other.name == row.name) {
             return Err(TokenError::NameTaken(row.name));
@@ -322,8 +312,9 @@ impl TokenStore {
         rows.push(row.clone());
         self.write(rows).map_err(TokenError::File)?;
 
-        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens.insert(row.name.clone(), (row, Arc::new(token)));
+        self.tokens
+            .lock()
+            .insert(row.name.clone(), (row, Arc::new(token)));
         self.version.fetch_add(1, Ordering::SeqCst);
         Ok((shown, text))
     }
@@ -333,12 +324,8 @@ impl TokenStore {
     /// # Errors
     /// When there is none of that name, or the file cannot be written. Nothing has changed then.
     pub fn mark(&self, name: &str, holder: Holder) -> Result<v1::Token, TokenError> {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut tokens = self
-            .tokens
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone();
+        let _writing = self.writing.lock();
+        let mut tokens = self.tokens.lock().clone();
         let (row, token) = tokens
             .get_mut(name)
             .ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
@@ -347,7 +334,7 @@ impl TokenStore {
         let shown = token.shown.clone();
         self.write(tokens.values().map(|(row, _)| row.clone()).collect())
             .map_err(TokenError::File)?;
-        *self.tokens.lock().unwrap_or_else(PoisonError::into_inner) = tokens;
+        *self.tokens.lock() = tokens;
         self.version.fetch_add(1, Ordering::SeqCst);
         Ok(shown)
     }
@@ -357,12 +344,8 @@ impl TokenStore {
     /// # Errors
     /// When there is none of that name, or the file cannot be written.
     pub fn revoke(&self, name: &str) -> Result<v1::Token, TokenError> {
-        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let removed = self
-            .tokens
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .remove(name);
+        let _writing = self.writing.lock();
+        let removed = self.tokens.lock().remove(name);
         let (_, token) = removed.ok_or_else(|| TokenError::Unknown(name.to_owned()))?;
         token.usage.revoked.send_replace(true);
         self.version.fetch_add(1, Ordering::SeqCst);
@@ -371,8 +354,11 @@ impl TokenStore {
     }
 
     fn rows(&self) -> Vec<TokenRow> {
-        let tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
-        tokens.values().map(|(row, _)| row.clone()).collect()
+        self.tokens
+            .lock()
+            .values()
+            .map(|(row, _)| row.clone())
+            .collect()
     }
 
     /// Replaces the file as a whole.

@@ -4,16 +4,16 @@
 mod rows;
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::CheckRow;
+use interlock_node_transport::system::Mutex;
 use interlock_record::{SubjectTag, Time};
 use interlock_store::Store;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 pub use self::rows::{findings_of, new_row, note_degradation, reasons, recorded_check};
 use crate::readiness::disk_space::DiskWatch;
@@ -71,11 +71,10 @@ impl Queue {
 impl CheckLog {
     /// An empty queue of checks.
     pub fn new(disk: DiskWatch) -> Self {
-        let writing = tokio::sync::Mutex::new(());
         Self {
             queue: Mutex::default(),
             added: Notify::new(),
-            writing,
+            writing: tokio::sync::Mutex::default(),
             disk,
         }
     }
@@ -83,14 +82,14 @@ impl CheckLog {
     /// Queues a check, unless its application is too old to be kept.
     pub fn push(&self, row: CheckRow, now: Time) {
         if now.micros() < row.expires_at {
-            self.queue().push(row);
+            self.queue.lock().push(row);
             self.added.notify_one();
         }
     }
 
     /// The totals since the node started.
     pub fn counts(&self) -> CheckCounts {
-        self.queue().counts
+        self.queue.lock().counts
     }
 
     /// The stored and the queued checks under these tags, the oldest first. Blocks.
@@ -105,7 +104,14 @@ impl CheckLog {
     ) -> Result<Vec<CheckRow>, LedgerError> {
         let is_asked = |row: &&CheckRow| tags.iter().any(|tag| row.subject == tag.0);
         // The queue comes first, because rows move from there to the store.
-        let queued = self.queue().rows.iter().filter(is_asked).cloned().collect();
+        let queued = self
+            .queue
+            .lock()
+            .rows
+            .iter()
+            .filter(is_asked)
+            .cloned()
+            .collect();
         CheckRow::of_person(store, tags.iter().copied(), queued, now)
     }
 
@@ -133,44 +139,41 @@ impl CheckLog {
     /// writing a row twice does no harm.
     async fn write_queued(&self, writer: &WriterView) -> bool {
         let goal = {
-            let queue = self.queue();
+            let queue = self.queue.lock();
             queue.counts.stored + queue.rows.len() as u64
         };
 
         let _writing = self.writing.lock().await;
         while self.counts().stored < goal {
-            let batch: Vec<_> = self.queue().rows.iter().take(MAX_BATCH).cloned().collect();
+            let batch: Vec<_> = self
+                .queue
+                .lock()
+                .rows
+                .iter()
+                .take(MAX_BATCH)
+                .cloned()
+                .collect();
             let count = batch.len();
             if self.disk.check().is_err() || writer.store_checks(batch).await.is_err() {
                 return false;
             }
 
-            let mut queue = self.queue();
+            let mut queue = self.queue.lock();
             queue.rows.drain(..count);
             queue.counts.stored += count as u64;
         }
         true
     }
-
-    fn queue(&self) -> MutexGuard<'_, Queue> {
-        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
-/// Writes queued checks until the node shuts down.
-pub async fn write_checks(checks: Arc<CheckLog>, writer: WriterView, shutdown: CancellationToken) {
-    let write = async {
-        loop {
-            checks.added.notified().await;
-            sleep(BATCH_DELAY).await;
-            if !checks.write_queued(&writer).await {
-                checks.added.notify_one();
-            }
+/// Writes queued checks until it is dropped.
+pub async fn write_checks(checks: Arc<CheckLog>, writer: WriterView) {
+    loop {
+        checks.added.notified().await;
+        sleep(BATCH_DELAY).await;
+        if !checks.write_queued(&writer).await {
+            checks.added.notify_one();
         }
-    };
-    tokio::select! {
-        () = write => {}
-        () = shutdown.cancelled() => {}
     }
 }
 

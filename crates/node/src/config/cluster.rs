@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::ensure;
 use interlock_cluster::{Database, Settings};
 use interlock_node_transport::config::{DatabaseConfig, host_and_port, required_host_and_port};
+use interlock_node_transport::system::clock::duration;
 use interlock_record::Span;
 use serde::Deserialize;
 
@@ -60,10 +61,6 @@ pub enum Reads {
     Linearizable,
     /// From its store as it is, which may be up to a second behind.
     Local,
-}
-
-fn duration(span: Span) -> Duration {
-    Duration::from_micros(span.micros().unsigned_abs())
 }
 
 impl ClusterConfig {

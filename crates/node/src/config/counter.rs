@@ -7,7 +7,7 @@ use anyhow::{Context as _, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
 use interlock_engine::local::CounterUse;
 use interlock_engine::replica::lacks_counter;
-use interlock_node_transport::system::clock::now;
+use interlock_node_transport::system::clock::{duration, now};
 use interlock_record::{PublicKey, Span};
 use interlock_rules::charter::Charters;
 use interlock_wire::counter::{MAX_PEOPLE, MIN_PEOPLE};
@@ -46,9 +46,7 @@ pub struct CounterConfig {
 impl CounterConfig {
     /// How long a check waits for the counter.
     pub fn timeout(&self) -> Duration {
-        self.timeout.map_or(TIMEOUT, |span| {
-            Duration::from_micros(span.micros().unsigned_abs())
-        })
+        self.timeout.map_or(TIMEOUT, duration)
     }
 
     /// Whether so many people have used a phone, card or device that an application needs a review.

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use super::{Config, PepperFiles};
 use crate::access::Access;
 use crate::custody::SecretAccess;
-use crate::custody::passphrase::PassphraseSource;
 
 /// How a node uses a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -67,10 +66,8 @@ impl Config {
                 }
             }
         }
-        if let Ok(PassphraseSource::File(file)) =
-            PassphraseSource::try_from(self.passphrase.clone())
-        {
-            add(FileUse::Secret, Some(&file));
+        if self.passphrase.env.is_none() {
+            add(FileUse::Secret, self.passphrase.file.as_deref());
         }
         if let Some(counter) = &self.counter {
             add(FileUse::Secret, Some(&counter.key));

@@ -57,9 +57,7 @@ impl Config {
 
     /// Where it is kept what a signer is asked for: beside what was signed last.
     pub(super) fn asked_for(&self) -> PathBuf {
-        let mut name = self.last_signed.clone().into_os_string();
-        name.push(".asked-for");
-        name.into()
+        self.last_signed.with_added_extension("asked-for")
     }
 
     /// What signs with the feed's key, which is sure to be the charter's.
@@ -74,8 +72,7 @@ impl Config {
                     .with_context(|| format!("cannot open {}", path.display()))?;
                 let external =
                     Arc::new(ExternalSigner::connect_if_up(way, named)?.saving_requests(asked));
-                let signer: Arc<dyn Signer> = external.clone();
-                return Ok((signer, Some(external)));
+                return Ok((external.clone(), Some(external)));
             }
             Keyholder::File(path) => path,
         };
@@ -90,8 +87,7 @@ impl Config {
         }
         let key = self.open_key(&path, key)?;
         ensure!(key.public() == named, other());
-        let signer: Arc<dyn Signer> = Arc::new(key);
-        Ok((signer, None))
+        Ok((Arc::new(key), None))
     }
 
     pub(super) fn open_key(&self, path: &Path, key: KeyFile) -> anyhow::Result<SigningKey> {

@@ -1,7 +1,7 @@
 //! Reads and checks what the configuration names.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
@@ -55,7 +55,7 @@ impl Config {
         let (first, later, charters) = self.charters()?;
         let (feed, key) = self.named_in(&charters)?;
         let (signer, external_signer) = self.signer_of(feed, key)?;
-        let peppers = self.peppers(&charters)?;
+        let peppers = self.read_peppers(Some(&charters))?;
         let placeholders = self.placeholders()?;
 
         let brake = self.brake.settings()?;
@@ -87,6 +87,13 @@ impl Config {
         })
     }
 
+    const fn feed_id(&self) -> FeedId {
+        FeedId {
+            member: self.member,
+            number: FeedNumber(self.feed),
+        }
+    }
+
     fn clock_for(&self, charters: &Charters) -> anyhow::Result<Clock> {
         self.clock
             .as_ref()
@@ -111,10 +118,7 @@ impl Config {
             .with_stored(&name, stored)?
             .with_all(&name, new)?;
         // After a key rotation, only the store may have the version that adds the feed.
-        let feed = FeedId {
-            member: self.member,
-            number: FeedNumber(self.feed),
-        };
+        let feed = self.feed_id();
         if charters.feed(feed).is_none() && charters.member_ids().contains(&self.member) {
             let data = self.data.display().to_string();
             for signed in interlock_store::stored_charters(&self.data)? {
@@ -152,10 +156,7 @@ impl Config {
 
     /// The node's feed, with the key that the charter names for it.
     pub(super) fn named_in(&self, charters: &Charters) -> anyhow::Result<(FeedId, PublicKey)> {
-        let feed = FeedId {
-            member: self.member,
-            number: FeedNumber(self.feed),
-        };
+        let feed = self.feed_id();
         let named = charters.feed(feed).with_context(|| {
             format!("the charter {} does not name feed {feed}: if a later version does, get it with `interlock charter export` at another node", self.charter.display())
         })?;
@@ -176,16 +177,9 @@ impl Config {
         Ok(placeholders)
     }
 
-    /// Reads the peppers, and checks each against the versions that name its epoch.
-    fn peppers(&self, charters: &Charters) -> anyhow::Result<Peppers> {
-        let first_epoch = charters.chain()[0].pepper_epoch;
-        self.read_peppers(first_epoch, Some(charters))
-    }
-
     /// Whether the peppers can be read, and are the charter's, where that is known.
     pub(super) fn check_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
-        let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
-        let peppers = self.read_peppers(first_epoch, charters)?;
+        let peppers = self.read_peppers(charters)?;
         // An invalid clock is reported with the settings.
         let known = charters.and_then(|it| Some((it, self.clock_for(it).ok()?.now())));
         known.map_or(Ok(()), |(charters, now)| peppers.check(charters, now))
@@ -211,13 +205,12 @@ impl Config {
         }
     }
 
-    fn read_peppers(
-        &self,
-        first_epoch: u32,
-        charters: Option<&Charters>,
-    ) -> anyhow::Result<Peppers> {
-        let read = |key: PepperKey, path: &Path| {
-            let pepper = Pepper::from_bytes(*secret(path, self.secret_access())?);
+    /// Reads the peppers, and checks each against the known versions that name its epoch.
+    fn read_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<Peppers> {
+        let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
+        let mut peppers = BTreeMap::new();
+        for (key, path) in self.pepper_files(first_epoch)? {
+            let pepper = Pepper::from_bytes(*secret(&path, self.secret_access())?);
             let mut chain = charters.into_iter().flat_map(Charters::scheduled);
             let named = chain.find(|charter| PepperKey::scheduled(charter.pepper_epoch) == key);
             ensure!(
@@ -225,14 +218,10 @@ impl Config {
                 "the pepper in {} is not the consortium's of epoch {key}",
                 path.display()
             );
-            Ok::<_, anyhow::Error>(pepper)
-        };
-        let files = self.pepper_files(first_epoch)?;
-        let peppers = files
-            .into_iter()
-            .map(|(key, file)| anyhow::Ok((key, read(key, &file)?)));
+            peppers.insert(key, pepper);
+        }
         Ok(Peppers::configured(
-            peppers.collect::<anyhow::Result<_>>()?,
+            peppers,
             self.unused_pepper_epochs.clone(),
         ))
     }

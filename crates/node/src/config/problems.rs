@@ -4,13 +4,13 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, ensure};
 use interlock_rules::charter::Charters;
 
 use super::keyholder::{Keyholder, check_socket};
 use super::{Config, MISSING_COUNTER};
 use crate::access::Sso;
-use crate::access::certificate::check_certificate;
+use crate::access::certificate::acceptor;
 use crate::custody::external::{ExternalSigner, SignerAddress};
 use crate::custody::key_file::KeyFile;
 use crate::custody::passphrase::PassphraseSource;
@@ -48,18 +48,19 @@ pub struct Problem {
 impl Problem {
     /// Whether a file is not there.
     pub fn is_missing_file(&self) -> bool {
-        let not_found = |error: &io::Error| error.kind() == ErrorKind::NotFound;
-        self.error
-            .chain()
-            .any(|cause| cause.downcast_ref().is_some_and(not_found))
+        self.has_cause(ErrorKind::NotFound)
     }
 
     /// Whether the current user may not read a file.
     pub fn is_forbidden(&self) -> bool {
-        let forbidden = |error: &io::Error| error.kind() == ErrorKind::PermissionDenied;
+        self.has_cause(ErrorKind::PermissionDenied)
+    }
+
+    fn has_cause(&self, kind: ErrorKind) -> bool {
         self.error
             .chain()
-            .any(|cause| cause.downcast_ref().is_some_and(forbidden))
+            .filter_map(|cause| cause.downcast_ref::<io::Error>())
+            .any(|error| error.kind() == kind)
     }
 }
 
@@ -91,7 +92,11 @@ impl Config {
         note(with, self.check_keyholder(charters.as_ref()));
         note(Requirement::Pepper, self.check_peppers(charters.as_ref()));
         note(Requirement::Counter, self.check_counter());
-        note(Requirement::Certificate, self.check_certificate());
+        let tls = self
+            .api
+            .tls()
+            .and_then(|files| files.as_ref().map(acceptor).transpose());
+        note(Requirement::Certificate, tls.map(drop));
 
         note(
             Requirement::Settings,
@@ -207,12 +212,6 @@ impl Config {
         );
         self.counter_key().map(drop).context("counter.key")
     }
-
-    fn check_certificate(&self) -> anyhow::Result<()> {
-        self.api
-            .tls()?
-            .map_or(Ok(()), |files| check_certificate(&files))
-    }
 }
 
 /// The file of a program, as a start of it finds it.
@@ -233,11 +232,8 @@ pub fn find_program(name: &str) -> anyhow::Result<PathBuf> {
         return Ok(path);
     }
     let paths = std::env::var_os("PATH").unwrap_or_default();
-    let found = std::env::split_paths(&paths)
+    std::env::split_paths(&paths)
         .map(|path| path.join(name))
-        .find(|it| is_program(it));
-    let Some(found) = found else {
-        bail!("expected a program, there is no {name:?} in PATH")
-    };
-    Ok(found)
+        .find(|it| is_program(it))
+        .with_context(|| format!("expected a program, there is no {name:?} in PATH"))
 }

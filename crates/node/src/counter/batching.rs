@@ -1,9 +1,10 @@
 //! The connection to one instance of the counter. Under load, checks share a gRPC call, because the call
 //! costs more CPU time than the check.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::counter_client::CounterClient;
 use interlock_wire::counter::{
@@ -68,7 +69,7 @@ impl InstanceClient {
         check: &mut CallRequest,
     ) -> Option<oneshot::Receiver<Result<CallResponse, Status>>> {
         let (reply, receiver) = oneshot::channel();
-        let mut waiting = self.waiting();
+        let mut waiting = self.waiting.lock();
         match waiting.len() {
             0 => drop(tokio::spawn(self.clone().send_batch())),
             MAX_BATCH => return None,
@@ -80,7 +81,7 @@ impl InstanceClient {
 
     async fn send_batch(self: Arc<Self>) {
         sleep(LINGER).await;
-        let waiting = std::mem::take(&mut *self.waiting());
+        let waiting = std::mem::take(&mut *self.waiting.lock());
         let (checks, mut replies): (Vec<_>, Vec<_>) = waiting
             .into_iter()
             .filter(|(_, reply)| !reply.is_closed())
@@ -110,10 +111,6 @@ impl InstanceClient {
                 }
             }
         }
-    }
-
-    fn waiting(&self) -> MutexGuard<'_, Vec<(CallRequest, Reply)>> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

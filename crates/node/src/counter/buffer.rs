@@ -2,15 +2,16 @@
 //! for the disk. What a crash or a full buffer loses is fetched again by `reconcile`.
 
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::{CheckRow, CopyChanges};
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::replica::Input;
+use interlock_node_transport::system::Mutex;
 use interlock_record::StatementId;
-use interlock_wire::counter::{CallResponse, Copies, Entry, EntryCopy, time};
+use interlock_wire::counter::{CallResponse, Copies, Entry, time};
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{SubmitRequest, submit_request};
 use interlock_wire::v1::ActivityKind;
@@ -21,7 +22,6 @@ use tonic::{Code, Status};
 
 use super::copies::CopyDraft;
 use super::{Counter, CounterContext};
-use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
 pub(super) const STORE_EVERY: Duration = Duration::from_millis(250);
@@ -58,13 +58,13 @@ impl CopyBuffer {
                 ..CallResponse::default()
             };
             let encoded = response.encode_length_delimited_to_vec().into();
-            self.queue().push_back(encoded);
+            self.queue.lock().push_back(encoded);
         }
     }
 
     /// For checks, which go on while the store is unavailable. Other calls wait for it.
     pub(super) fn push_unless_full(&self, response: &mut CallResponse) {
-        let is_full = self.queue().len() >= MAX_BUFFERED;
+        let is_full = self.queue.lock().len() >= MAX_BUFFERED;
         if is_full {
             self.dropped.fetch_add(1, Relaxed);
         } else {
@@ -92,10 +92,10 @@ impl CopyBuffer {
         ids: &BTreeSet<Vec<u8>>,
     ) -> Result<Copies, LedgerError> {
         // The buffer is read first, because a response leaves it only once it is stored.
-        let buffered = self.queue().clone();
+        let buffered = self.queue.lock().clone();
         let mut draft = CopyDraft::new(ledger);
         for copies in buffered.iter().filter_map(|it| decode(it).copies) {
-            let mut entries = copies.entries.iter().filter_map(EntryCopy::read);
+            let mut entries = copies.read_entries();
             if entries.any(|it| ids.contains(&it.id))
                 || copies.tombstones.iter().any(|it| ids.contains(&it.id))
             {
@@ -106,7 +106,7 @@ impl CopyBuffer {
     }
 
     fn batches(&self) -> Vec<Batch> {
-        let buffered = self.queue().clone();
+        let buffered = self.queue.lock().clone();
         let mut batches = Vec::<Batch>::new();
         let mut bytes = 0;
         for next in buffered {
@@ -126,7 +126,7 @@ impl CopyBuffer {
 
     /// During an election, one batch can be both forwarded and stored.
     fn remove(&self, batch: &[Arc<Buffered>]) {
-        let mut queue = self.queue();
+        let mut queue = self.queue.lock();
         for done in batch {
             if queue.front().is_some_and(|it| Arc::ptr_eq(it, done)) {
                 queue.pop_front();
@@ -152,10 +152,6 @@ impl CopyBuffer {
             }
             self.remove(&batch);
         }
-    }
-
-    fn queue(&self) -> MutexGuard<'_, VecDeque<Arc<Buffered>>> {
-        self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -216,20 +212,21 @@ impl CopyWriter<'_> {
         batch: Batch,
         change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
     ) -> Result<T, Status> {
-        let store = self.node.store.clone();
         let buffered = batch.clone();
-        let (result, changes, deleted, sent) = read_for_stream(move || {
-            let mut draft = CopyDraft::new(&store);
-            let mut marks = Vec::new();
-            for response in buffered.iter().map(|it| decode(it)) {
-                draft.add(&response.copies.unwrap_or_default())?;
-                marks.extend(response.mark);
-            }
-            draft.add_marks(marks);
-            let result = change(&mut draft)?;
-            Ok((result, draft.changes, draft.deleted, draft.sent))
-        })
-        .await?;
+        let (result, changes, deleted, sent) = self
+            .node
+            .read(move |store| {
+                let mut draft = CopyDraft::new(store);
+                let mut marks = Vec::new();
+                for response in buffered.iter().map(|it| decode(it)) {
+                    draft.add(&response.copies.unwrap_or_default())?;
+                    marks.extend(response.mark);
+                }
+                draft.add_marks(marks);
+                let result = change(&mut draft)?;
+                Ok((result, draft.changes, draft.deleted, draft.sent))
+            })
+            .await?;
 
         let mut inputs: Vec<_> = self.forget_checks(&deleted).into_iter().collect();
         if !inputs.is_empty() {
@@ -264,15 +261,10 @@ impl CopyWriter<'_> {
     async fn commit(self, inputs: Vec<Input>) -> Result<(), Status> {
         let mut begun = Vec::new();
         for input in inputs {
-            begun.push(
-                self.writer
-                    .begin_commit(input)
-                    .await
-                    .map_err(|_| shutting_down())?,
-            );
+            begun.push(self.writer.begin_commit(input).await?);
         }
         for commit in begun {
-            commit.committed().await.map_err(|_| shutting_down())?;
+            commit.committed().await?;
         }
         Ok(())
     }
@@ -312,7 +304,10 @@ mod tests {
         assert_eq!(batches.len(), 3);
         for _ in 0..2 {
             buffer.remove(&batches[0]);
-            assert_eq!(buffer.queue().len(), MAX_BUFFERED + 1 - batches[0].len());
+            assert_eq!(
+                buffer.queue.lock().len(),
+                MAX_BUFFERED + 1 - batches[0].len()
+            );
         }
     }
 
@@ -329,6 +324,9 @@ mod tests {
             .push_forwarded(&encoded.repeat(2))
             .expect("it is valid");
         let held = buffer.held(&MemoryLedger::default(), &BTreeSet::from([vec![1; 32]]));
-        assert_eq!((held.ok(), buffer.queue().len()), (response().copies, 2));
+        assert_eq!(
+            (held.ok(), buffer.queue.lock().len()),
+            (response().copies, 2)
+        );
     }
 }

@@ -2,18 +2,21 @@
 
 use std::sync::Arc;
 
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::LocalSettings;
 use interlock_node_transport::system::clock::Clock;
 use interlock_node_transport::system::shared::Shared;
 use interlock_record::{MemberId, Time};
 use interlock_store::Store;
 use tokio_util::sync::CancellationToken;
+use tonic::Status;
 
 use super::Counter;
 use super::monitor::CounterMonitor;
 use crate::charter_watch::CharterWatch;
 use crate::checks::CheckLog;
 use crate::readiness::cluster::ClusterNode;
+use crate::storage::reads::read_for_stream;
 use crate::writer::WriterView;
 
 /// Read access to the node for this module. A node without `[counter]` has one too. Cheap to clone.
@@ -62,6 +65,15 @@ impl std::ops::Deref for CounterContext {
 }
 
 impl CounterContext {
+    /// Reads the store on a thread that may block.
+    pub(super) fn read<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Store) -> Result<T, LedgerError> + Send + 'static,
+    ) -> impl Future<Output = Result<T, Status>> {
+        let store = self.store.clone();
+        read_for_stream(move || work(&store))
+    }
+
     /// The time of the node's clock, unless that is known to be wrong.
     pub(super) fn now(&self) -> Time {
         self.writer.time(self.clock.now())

@@ -411,7 +411,7 @@ fn needs_no_change(row: &[u8], now: i64) -> bool {
     let Ok(copies) = Copies::decode(row) else {
         return false;
     };
-    let entries: Vec<_> = copies.entries.iter().filter_map(EntryCopy::read).collect();
+    let entries: Vec<_> = copies.read_entries().collect();
     let expiry = Expiry::new(&entries);
     entries
         .iter()

@@ -11,7 +11,6 @@ use prost::Message as _;
 use tonic::Status;
 
 use super::{Counter, CounterContext};
-use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
 /// The queue shows this many pages of the counter's disputes, those with the earliest deadlines.
@@ -31,8 +30,7 @@ impl Counter {
         let mut listed = self
             .list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES)
             .await?;
-        let store = node.store.clone();
-        let queued = read_for_stream(move || counter_disputes(&store)).await?;
+        let queued = node.read(move |store| counter_disputes(store)).await?;
 
         // A dispute may be missing only because the counter has lost it.
         let ids: BTreeSet<_> = listed.entries.iter().map(|it| it.id.clone()).collect();
@@ -54,10 +52,7 @@ impl Counter {
             .collect();
         open.sort_by_key(|it| (it.deadline, it.subject.clone(), it.flag.clone()));
         if queued.values().ne(&open) {
-            writer
-                .commit(Input::CounterDisputes(open))
-                .await
-                .map_err(|_| shutting_down())?;
+            writer.commit(Input::CounterDisputes(open)).await?;
         }
         Ok(())
     }

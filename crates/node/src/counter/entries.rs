@@ -7,7 +7,7 @@ use std::sync::Arc;
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport};
-use interlock_wire::counter::{Entry, EntryCopy};
+use interlock_wire::counter::Entry;
 use tokio::time::timeout;
 use tonic::Status;
 
@@ -141,7 +141,7 @@ impl Counter {
         let mut entries = Vec::new();
         if !copied.is_empty() {
             let held = self.held(node, &copied).await?;
-            entries.extend(held.entries.iter().filter_map(EntryCopy::read));
+            entries.extend(held.read_entries());
         }
         // An outage must not fail the reports.
         if !asked.is_empty()

@@ -12,8 +12,8 @@ use interlock_engine::replica::Input;
 use interlock_record::{ActivityKind, MemberId, StatementId, SubjectTag, unhex};
 use interlock_rules::limits::activity_kept;
 use interlock_types::audit::AuditRow;
+use interlock_wire::counter::Tombstone;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Tombstone, Update};
 use interlock_wire::v1;
 use prost::Message as _;
 use tonic::Status;
@@ -21,7 +21,7 @@ use tonic::Status;
 use super::buffer::CopyWriter;
 use super::copies::CopyDraft;
 use super::keys::{CounterKey, tags};
-use crate::storage::reads::{read_for_stream, shutting_down};
+use super::plan::encoded;
 
 const AUDIT_ENTRIES_PER_PAGE: u64 = 16_384;
 
@@ -127,17 +127,15 @@ impl CopyWriter<'_> {
         self,
         change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
     ) -> Result<T, Status> {
-        let store = self.node.store.clone();
-        let (result, changes) = read_for_stream(move || {
-            let mut draft = CopyDraft::new(&store);
-            Ok((change(&mut draft)?, draft.changes))
-        })
-        .await?;
+        let (result, changes) = self
+            .node
+            .read(move |store| {
+                let mut draft = CopyDraft::new(store);
+                Ok((change(&mut draft)?, draft.changes))
+            })
+            .await?;
         if changes != CopyChanges::default() {
-            self.writer
-                .commit(Input::CounterCopies(changes))
-                .await
-                .map_err(|_| shutting_down())?;
+            self.writer.commit(Input::CounterCopies(changes)).await?;
         }
         Ok(result)
     }
@@ -162,12 +160,7 @@ impl ErasureFinder {
         let mut places = Vec::new();
         for (number, tags) in &loans {
             let first = keys.len();
-            for id in self.key.ids(
-                self.member,
-                ActivityKind::Granted,
-                number,
-                tags.iter().copied(),
-            ) {
+            for id in self.key.loan_ids(self.member, number, tags) {
                 keys.extend([CopyKey::Erasure.of(&id), CopyKey::Tombstone.of(&id)]);
             }
             places.push(first..keys.len());
@@ -190,12 +183,7 @@ impl ErasureFinder {
         draft: &mut CopyDraft<'_>,
     ) -> Result<(), LedgerError> {
         let tags: Vec<_> = tags.collect();
-        let ids = self.key.ids(
-            self.member,
-            ActivityKind::Granted,
-            number,
-            tags.iter().copied(),
-        );
+        let ids = self.key.loan_ids(self.member, number, &tags);
 
         for (tag, id) in tags.into_iter().zip(&ids) {
             let audited = erased_at(draft.ledger, id)?.filter(|at| *at > self.oldest);
@@ -209,14 +197,7 @@ impl ErasureFinder {
 
             let known = ErasedLoan::known_until(draft.ledger, number, tag)?;
             if known < Some(at) {
-                let erase = |id: &Vec<u8>| {
-                    Update {
-                        id: id.clone(),
-                        action: Some(Action::Erase(false)),
-                        queued_at: 0,
-                    }
-                    .encode_to_vec()
-                };
+                let erase = |id: &Vec<u8>| encoded(id.clone(), Action::Erase(false));
                 let updates = if known < audited {
                     ids.iter().map(erase).collect()
                 } else {

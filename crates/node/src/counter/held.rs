@@ -7,7 +7,7 @@ use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::ledger::{Ledger, LedgerError, loan_key};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
-use interlock_wire::counter::{Copies, Entry, EntryCopy, Expiry, Ids, MAX_BATCH, Put, Update};
+use interlock_wire::counter::{Copies, Entry, Expiry, Ids, MAX_BATCH, Put, Update};
 use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
 use tokio::time::timeout;
@@ -17,7 +17,6 @@ use super::buffer::CopyBuffer;
 use super::copies::{CopyDraft, MAX_COPIES_BYTES};
 use super::keys::tags;
 use super::{Counter, CounterContext, unavailable};
-use crate::storage::reads::read_for_stream;
 
 impl Counter {
     /// This node's copies and tombstones for these ids.
@@ -26,9 +25,8 @@ impl Counter {
     /// If the store cannot be read.
     pub async fn held(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Copies, Status> {
         let buffer = self.buffer.clone();
-        let store = node.store.clone();
         let ids: BTreeSet<_> = ids.iter().cloned().collect();
-        read_for_stream(move || buffer.held(&store, &ids)).await
+        node.read(move |store| buffer.held(store, &ids)).await
     }
 
     /// Whether the stored copies have an entry for the loan with this key. An unshared loan's row
@@ -53,12 +51,7 @@ impl Counter {
         let copies = CopyDraft::new(&node.store);
         for tag in tags(&loan.counted().borrower) {
             let stored = copies.stored(&self.key.pseudonym(tag))?;
-            if stored
-                .entries
-                .iter()
-                .filter_map(EntryCopy::read)
-                .any(is_of_loan)
-            {
+            if stored.read_entries().any(is_of_loan) {
                 return Ok(true);
             }
         }
@@ -88,7 +81,7 @@ impl Counter {
             .await
             .map_err(|_| unavailable("the counter has not answered in time"))??;
 
-        let copies = held.entries.iter().filter_map(EntryCopy::read);
+        let copies = held.read_entries();
         Ok(copies.filter(|it| ids.contains(&it.id)).any(|copy| {
             let stored = found.entries.iter().find(|it| it.id == copy.id);
             let entry = stored.map(|it| it.merged(&copy)).unwrap_or(copy);
@@ -116,12 +109,12 @@ impl Counter {
         }
 
         let buffer = self.buffer.clone();
-        let store = node.store.clone();
-        let parts = read_for_stream(move || {
-            let parts = buffer.split(&store, &outdated, |id| vec![id.clone()])?;
-            Ok(parts.into_iter().map(|(_, held)| held).collect::<Vec<_>>())
-        })
-        .await?;
+        let parts = node
+            .read(move |store| {
+                let parts = buffer.split(store, &outdated, |id| vec![id.clone()])?;
+                Ok(parts.into_iter().map(|(_, held)| held).collect::<Vec<_>>())
+            })
+            .await?;
         for held in parts {
             self.call(node, Operation::Resend(held)).await?;
         }
@@ -187,7 +180,7 @@ fn named_ids(update: &Update) -> Vec<Vec<u8>> {
 fn outdated(ids: &[Vec<u8>], found: &[Entry], held: &Copies) -> Vec<Vec<u8>> {
     let asked: BTreeSet<_> = ids.iter().collect();
     let found: BTreeMap<_, _> = found.iter().map(|it| (&it.id, it)).collect();
-    let copies = held.entries.iter().filter_map(EntryCopy::read);
+    let copies = held.read_entries();
     let newer = copies.filter(|copy| {
         asked.contains(&copy.id) && !found.get(&copy.id).is_some_and(|it| it.covers(copy))
     });
@@ -204,7 +197,7 @@ fn outdated(ids: &[Vec<u8>], found: &[Entry], held: &Copies) -> Vec<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use interlock_engine::ledger::MemoryLedger;
-    use interlock_wire::counter::CallResponse;
+    use interlock_wire::counter::{CallResponse, EntryCopy};
 
     use super::*;
 

@@ -100,6 +100,16 @@ impl CounterKey {
             .collect()
     }
 
+    /// The same for a loan.
+    pub(super) fn loan_ids(
+        &self,
+        member: MemberId,
+        number: &str,
+        tags: &[SubjectTag],
+    ) -> Vec<Vec<u8>> {
+        self.ids(member, ActivityKind::Granted, number, tags.iter().copied())
+    }
+
     /// An entry to record under the first of `borrower`. Without a case number, `unique` identifies it.
     pub fn draft(
         &self,

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyKey, LostActivity};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
-use interlock_record::{ActivityKind, SubjectTag};
-use interlock_wire::counter::{Entry, EntryCopy, EntryDispute};
+use interlock_record::SubjectTag;
+use interlock_wire::counter::{Entry, EntryDispute};
 use interlock_wire::v1;
 
 use super::copies::{CopyDraft, is_disputed_loan};
@@ -62,7 +62,7 @@ impl Counter {
             .map(|(key, _)| key[prefix.len()..].to_vec());
 
         let mut loans = Vec::new();
-        for entry in self.copied_entries(node, ids.collect())? {
+        for entry in self.copied_entries(node, ids)? {
             if entry.has_lost_dispute(node.now().micros())
                 && let Some(opened) = self.key.open(node.me, &entry)
                 && !opened.case_ref.is_empty()
@@ -86,7 +86,7 @@ impl Counter {
         let mut numbers = Vec::new();
         for tag in tags {
             let stored = copies.stored(&self.key.pseudonym(tag))?;
-            let entries = stored.entries.iter().filter_map(EntryCopy::read);
+            let entries = stored.read_entries();
             for entry in entries.filter(is_disputed_loan) {
                 numbers.extend(self.key.open(node.me, &entry).map(|it| it.case_ref));
             }
@@ -98,13 +98,13 @@ impl Counter {
     fn copied_entries(
         &self,
         node: &CounterContext,
-        ids: Vec<Vec<u8>>,
+        ids: impl IntoIterator<Item = Vec<u8>>,
     ) -> Result<Vec<Entry>, LedgerError> {
         let ids: BTreeSet<_> = ids.into_iter().collect();
         let held = self.buffer.held(&node.store, &ids)?;
 
         let mut entries = BTreeMap::<_, Entry>::new();
-        for copy in held.entries.iter().filter_map(EntryCopy::read) {
+        for copy in held.read_entries() {
             if ids.contains(&copy.id) {
                 entries
                     .entry(copy.id.clone())
@@ -116,8 +116,7 @@ impl Counter {
     }
 
     pub(super) fn ids_of(&self, node: &CounterContext, (number, tags): &NamedLoan) -> Vec<Vec<u8>> {
-        self.key
-            .ids(node.me, ActivityKind::Granted, number, tags.iter().copied())
+        self.key.loan_ids(node.me, number, tags)
     }
 }
 

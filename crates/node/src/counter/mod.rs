@@ -29,11 +29,12 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::Mode;
-use interlock_node_transport::connection::{Credentials, Network, Roster, Transport};
+use interlock_node_transport::connection::{Credentials, Network, SingleKey, Transport};
 use interlock_node_transport::system::clock::Clock;
-use interlock_record::{ConsortiumId, FeedId, PublicKey};
+use interlock_record::ConsortiumId;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{self, CallRequest, CallResponse, Entry, List, MAX_IDS, Usage};
@@ -92,19 +93,6 @@ pub struct Counter {
     resent: AtomicU64,
     /// Whether the erasures in the audit log have been indexed since this node began to lead.
     has_searched_audit_log: AtomicBool,
-}
-
-/// Admits the counter's key and no member's. That key must never be in the peers' roster.
-struct OnlyCounter(ConsortiumId, PublicKey);
-
-impl Roster for OnlyCounter {
-    fn consortium(&self) -> ConsortiumId {
-        self.0
-    }
-
-    fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        (feed == counter::feed()).then_some(self.1)
-    }
 }
 
 impl CounterContext {
@@ -187,7 +175,12 @@ impl Counter {
         let Self {
             config, channels, ..
         } = self;
-        let roster = Arc::new(OnlyCounter(consortium, config.public_key));
+        // The counter's key must never be in the peers' roster.
+        let roster = Arc::new(SingleKey {
+            consortium,
+            feed: counter::feed(),
+            key: config.public_key,
+        });
         let transport = Transport {
             network: network.clone(),
             credentials: credentials.clone(),
@@ -388,6 +381,10 @@ impl Counter {
 /// The error `COUNTER_UNAVAILABLE`.
 pub fn unavailable(why: &str) -> Status {
     refusal(ErrorReason::CounterUnavailable, why)
+}
+
+fn store_failed(error: LedgerError) -> Status {
+    refusal(ErrorReason::StoreFailed, error)
 }
 
 /// Whether another instance may do better.

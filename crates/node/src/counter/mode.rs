@@ -12,7 +12,7 @@ use interlock_wire::{ErrorReason, refusal};
 use tonic::Status;
 
 use super::progress::ReconcileProgress;
-use super::{Counter, CounterContext, unavailable};
+use super::{Counter, CounterContext, store_failed, unavailable};
 use crate::config::MISSING_COUNTER;
 
 const NOT_CONFIGURED: &str = "the charter names a counter, but this node has no [counter]: add the table from the counter's operator, and restart the node. If you lack counter.key, first run `interlock key fetch-counter-key`";
@@ -28,7 +28,7 @@ impl CounterContext {
         let is_in_store = || {
             Feature::Counter
                 .is_used_by(&self.store)
-                .map_err(|it| refusal(ErrorReason::StoreFailed, it))
+                .map_err(store_failed)
         };
 
         let Some(counter) = &self.configured else {

@@ -8,6 +8,7 @@ use std::time::Duration;
 use interlock_engine::ledger::{Ledger, LedgerError};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{head_of, record_at};
+use interlock_node_transport::system::threads::until_shutdown;
 use interlock_record::{FeedId, Span, Statement, Time};
 use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::counter::List;
@@ -23,7 +24,6 @@ use super::{Counter, CounterContext, SLOW_TIMEOUT, describe};
 use crate::config::create_counter_marker;
 use crate::peers::{Links, PeerCapabilities};
 use crate::readiness::cluster::MemberComparison;
-use crate::storage::reads::read_for_stream;
 
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// How often an instance that answers is asked again.
@@ -101,21 +101,14 @@ pub fn watch_counter(node: &CounterContext, marker: PathBuf, tasks: &mut JoinSet
 
     for index in 0..counter.config.addresses.len() {
         tasks.spawn(until_shutdown(
-            node.clone(),
+            node.shutdown.clone(),
             probe(node.clone(), counter.clone(), index),
         ));
     }
     tasks.spawn(until_shutdown(
-        node.clone(),
+        node.shutdown.clone(),
         mark_switch(node.clone(), counter.clone(), marker),
     ));
-}
-
-async fn until_shutdown(node: CounterContext, task: impl Future<Output = ()>) {
-    tokio::select! {
-        () = node.shutdown.cancelled() => {}
-        () = task => {}
-    }
 }
 
 async fn mark_switch(node: CounterContext, counter: Arc<Counter>, marker: PathBuf) {
@@ -192,7 +185,7 @@ pub async fn compare_members(node: CounterContext, links: Arc<Links>) {
             let _ = timeout(CHECK_EVERY, links.greeting.notified()).await;
         }
     };
-    until_shutdown(node.clone(), compare).await;
+    until_shutdown(node.shutdown.clone(), compare).await;
 }
 
 /// Whether an active member shares its activity in another way than this one, or is still switching.
@@ -231,9 +224,10 @@ async fn is_activity_split(
 
     let since = node.now().minus(RECENT_ACTIVITY);
     for feed in unreported {
-        let store = node.store.clone();
         let before = searched.get(&feed).copied().unwrap_or_default();
-        let after = read_for_stream(move || before.continued(&store, feed)).await?;
+        let after = node
+            .read(move |store| before.continued(store, feed))
+            .await?;
         searched.insert(feed, after);
         if after.last_activity >= Some(since) {
             return Ok(true);

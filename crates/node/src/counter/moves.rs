@@ -8,8 +8,8 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, QueuedLoan};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::CountedLoan;
-use interlock_record::{ActivityKind, Time};
-use interlock_wire::counter::{Copies, Draft, Entry, EntryCopy, Loan, Tombstone};
+use interlock_record::Time;
+use interlock_wire::counter::{Copies, Draft, Entry, Loan, Tombstone};
 
 use super::updates::OutboxReader;
 
@@ -63,9 +63,7 @@ impl OutboxReader<'_> {
         matches: impl Fn(&Entry) -> bool,
     ) -> Option<Entry> {
         let now = self.evidence.now.micros();
-        held.entries
-            .iter()
-            .filter_map(EntryCopy::read)
+        held.read_entries()
             .find(|it| matches(it) && !it.senders.is_empty() && it.is_true(now))
     }
 
@@ -78,10 +76,8 @@ impl OutboxReader<'_> {
         tombstones: &[Tombstone],
     ) -> Option<IdentifierTags> {
         let ids_of = |identifier: &IdentifierTags| {
-            let member = self.evidence.member;
-            let tags = identifier.all.iter().copied();
             self.key
-                .ids(member, ActivityKind::Granted, row.number(), tags)
+                .loan_ids(self.evidence.member, row.number(), &identifier.all)
         };
         let left_at = |identifier: &IdentifierTags| {
             let ids = ids_of(identifier);

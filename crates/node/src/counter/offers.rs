@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::batching::InstanceClient;
 use super::{CounterContext, is_outage, unavailable};
-use crate::storage::reads::{read_for_stream, shutting_down};
+use crate::storage::reads::shutting_down;
 
 /// A batch ends with the version that reaches this size. JSON at most doubles it, so it fits in a message.
 const BATCH_BYTES: usize = 4 << 20;
@@ -57,10 +57,9 @@ impl CharterOffer {
         let charters = self.node.charters.now();
         let mut reader = CharterReader::new(self.first_missing(&charters).await?);
         loop {
-            let store = self.node.store.clone();
             let first = charters.chain()[0].text.clone();
-            let read = move || Ok((next_batch(first, &mut reader, &store)?, reader));
-            let (Some(file), rest) = read_for_stream(read).await? else {
+            let read = move |store: &Store| Ok((next_batch(first, &mut reader, store)?, reader));
+            let (Some(file), rest) = self.node.read(read).await? else {
                 return Ok(());
             };
             reader = rest;

@@ -14,14 +14,13 @@ use interlock_engine::replica::{EvidenceReader, outbox_barrier};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{OutboxPosition, Put, Update};
-use interlock_wire::{ErrorReason, refusal};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Status;
 
 use super::applied::ExpectedEntry;
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
 use super::updates::{Batch, OutboxReader};
-use super::{Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, unavailable};
+use super::{Counter, CounterContext, ReconcileStage, SLOW_TIMEOUT, store_failed, unavailable};
 use crate::storage::reads::{read_for_stream, shutting_down};
 use crate::writer::WriterHandle;
 
@@ -33,38 +32,32 @@ const SEND_EVERY: Duration = Duration::from_millis(250);
 const BARRIER_POLL: Duration = Duration::from_millis(5);
 const STILL_SENDING: &str = "earlier writes are still being sent to the counter";
 
-/// Runs on every node: finds a working instance before a check needs it, and offers new charter versions.
+/// Runs on every node until it is dropped: finds a working instance before a check needs it, and offers new
+/// charter versions.
 pub async fn keep_connected(node: CounterContext) {
     let Some(counter) = &node.configured else {
         return;
     };
 
-    let poll = async {
-        loop {
-            // This notices when the cluster has switched to the counter, which the router must know.
-            node.uses_counter();
-            let health = counter.usage(&node).await;
-            node.monitor.lost_at.send_modify(|since| {
-                *since = health.is_err().then(|| since.unwrap_or(node.clock.now()));
-            });
-            match (counter.health.send_replace(health.clone()), health) {
-                (Err(_), Ok(_)) => tracing::info!("connected to the counter"),
-                (before, Err(error))
-                    if !before
-                        .as_ref()
-                        .is_err_and(|it| it.message() == error.message()) =>
-                {
-                    tracing::warn!(why = error.message(), "cannot use the counter");
-                }
-                _ => {}
+    loop {
+        // This notices when the cluster has switched to the counter, which the router must know.
+        node.uses_counter();
+        let health = counter.usage(&node).await;
+        node.monitor.lost_at.send_modify(|since| {
+            *since = health.is_err().then(|| since.unwrap_or(node.clock.now()));
+        });
+        match (counter.health.send_replace(health.clone()), health) {
+            (Err(_), Ok(_)) => tracing::info!("connected to the counter"),
+            (before, Err(error))
+                if !before
+                    .as_ref()
+                    .is_err_and(|it| it.message() == error.message()) =>
+            {
+                tracing::warn!(why = error.message(), "cannot use the counter");
             }
-            sleep(POLL_EVERY).await;
+            _ => {}
         }
-    };
-
-    tokio::select! {
-        () = node.shutdown.cancelled() => {}
-        () = poll => {}
+        sleep(POLL_EVERY).await;
     }
 }
 
@@ -163,8 +156,7 @@ impl Counter {
         }
 
         let mut sent = self.sent.subscribe();
-        let outbox =
-            OutboxRow::read(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))?;
+        let outbox = OutboxRow::read(&node.store).map_err(store_failed)?;
         let mut done = outbox.sent.max(sent.borrow().as_ref().map_or(0, |it| *it));
 
         let wait = async {
@@ -199,9 +191,7 @@ impl Counter {
     /// # Errors
     /// If the writes do not reach the counter in time.
     pub async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
-        let last = OutboxRow::read(&node.store)
-            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
-            .last;
+        let last = OutboxRow::read(&node.store).map_err(store_failed)?.last;
         self.await_item(|| Ok((OutboxRow::read(&node.store)?.sent < last).then_some(last)))
             .await
     }
@@ -216,10 +206,7 @@ impl Counter {
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
 
-        while queued()
-            .map_err(|it| refusal(ErrorReason::StoreFailed, it))?
-            .is_some_and(is_unsent)
-        {
+        while queued().map_err(store_failed)?.is_some_and(is_unsent) {
             if Instant::now() >= deadline {
                 return Err(unavailable(STILL_SENDING));
             }
@@ -251,8 +238,10 @@ impl Counter {
             return Ok(());
         };
 
-        let store = copies.node.store.clone();
-        let last = read_for_stream(move || last_delivered(outbox, position, &store)).await?;
+        let last = copies
+            .node
+            .read(move |store| last_delivered(outbox, position, store))
+            .await?;
         if last > outbox.sent {
             // The copies of the entries that these items have changed may not have been stored.
             copies.reconcile(ReconcileStage::Copy).await?;

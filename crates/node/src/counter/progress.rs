@@ -2,7 +2,7 @@
 
 use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
 use interlock_engine::ledger::{Ledger, LedgerError};
-use interlock_wire::counter::{Copies, Entry, EntryCopy, Synced};
+use interlock_wire::counter::{Copies, Entry, Synced};
 
 use super::copies::CopyDraft;
 
@@ -129,11 +129,7 @@ impl ReconcileProgress {
             }
         };
 
-        let entries = held
-            .entries
-            .iter()
-            .filter_map(EntryCopy::read)
-            .filter(|it| ids.contains(&it.id));
+        let entries = held.read_entries().filter(|it| ids.contains(&it.id));
         // A tombstone of another id only shows that the loan has moved.
         let deleted = held
             .tombstones
@@ -149,7 +145,7 @@ impl ReconcileProgress {
 
 #[cfg(test)]
 mod tests {
-    use interlock_wire::counter::{LoanVersion, Mark, Tombstone};
+    use interlock_wire::counter::{EntryCopy, LoanVersion, Mark, Tombstone};
     use prost::Message as _;
 
     use super::*;

@@ -14,9 +14,7 @@ use interlock_engine::ledger::{LOANS, Ledger, LedgerError, row};
 use interlock_engine::replica::unreadable_writes;
 use interlock_record::{ActivityKind, Span, Time};
 use interlock_wire::counter::call_request::Operation;
-use interlock_wire::counter::{
-    self, Copies, EntryCopy, Fetch, MAX_BATCH, Mark, Synced, Tombstone, time,
-};
+use interlock_wire::counter::{self, Copies, Fetch, MAX_BATCH, Mark, Synced, Tombstone, time};
 use interlock_wire::{timestamp, v1};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
@@ -28,7 +26,6 @@ use super::keys::tags;
 use super::outbox::POLL_EVERY;
 use super::progress::{ReconcileProgress, ReconcileStage};
 use super::{CounterContext, unavailable};
-use crate::storage::reads::{read_for_stream, shutting_down};
 
 const EXPIRE_EVERY: Span = Span::from_days(1);
 
@@ -186,18 +183,18 @@ impl CopyWriter<'_> {
             self.node.cluster.is_none() || awaited.have_standbys_forwarded(Instant::now());
         self.store_buffer().await?;
 
-        let store = self.node.store.clone();
-        read_for_stream(move || {
-            let draft = CopyDraft::new(&store);
-            Ok(SyncState {
-                cursor: draft.get::<Mark>(CopyKey::Cursor.prefix())?,
-                progress: ReconcileProgress::read(&store)?,
-                unconfirmed: draft.marks()?,
-                outbox: OutboxRow::read(&store)?,
-                has_all_marks,
+        self.node
+            .read(move |store| {
+                let draft = CopyDraft::new(store);
+                Ok(SyncState {
+                    cursor: draft.get::<Mark>(CopyKey::Cursor.prefix())?,
+                    progress: ReconcileProgress::read(store)?,
+                    unconfirmed: draft.marks()?,
+                    outbox: OutboxRow::read(store)?,
+                    has_all_marks,
+                })
             })
-        })
-        .await
+            .await
     }
 
     /// Sends the cursor and the marks, which it takes out of `state`. Returns the answer and the next cursor.
@@ -424,11 +421,7 @@ impl CopyWriter<'_> {
                 );
                 let held = draft.held(&ids)?;
                 let known = progress.loan_known_until(&ids, &held);
-                let has_entry = held
-                    .entries
-                    .iter()
-                    .filter_map(EntryCopy::read)
-                    .any(|it| ids.contains(&it.id));
+                let has_entry = held.read_entries().any(|it| ids.contains(&it.id));
                 let barred_since = Tombstone::barred_since(held.tombstones);
 
                 if !has_entry && barred_since.is_some() {
@@ -450,13 +443,7 @@ impl CopyWriter<'_> {
     }
 
     async fn expire(self) -> Result<(), Status> {
-        let now = self
-            .writer
-            .report()
-            .await
-            .map_err(|_| shutting_down())?
-            .horizon
-            .micros();
+        let now = self.writer.report().await?.horizon.micros();
         for kind in [CopyKey::Entries, CopyKey::Tombstone] {
             let mut next = Some(Vec::new());
             while let Some(after) = next {

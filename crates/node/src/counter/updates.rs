@@ -16,8 +16,8 @@ use interlock_rules::evidence::is_mistake;
 use interlock_types::loss::LossRow;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{
-    Draft, EntryCopy, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put,
-    Undo, Update,
+    Draft, EntryDispute, Loan, LoanVersion, LostPeriod, MAX_BATCH, OutboxPosition, Put, Undo,
+    Update,
 };
 use interlock_wire::v1;
 use prost::Message as _;
@@ -160,11 +160,7 @@ impl OutboxReader<'_> {
         }
 
         let held = self.buffer.held(ledger, &ids.iter().cloned().collect())?;
-        Ok(!held
-            .entries
-            .iter()
-            .filter_map(EntryCopy::read)
-            .any(|it| ids.contains(&it.id)))
+        Ok(!held.read_entries().any(|it| ids.contains(&it.id)))
     }
 
     /// The updates that end a case which this member has agreed is not the borrower's.
@@ -234,15 +230,6 @@ impl OutboxReader<'_> {
         let state = state_of(&counted);
         let shared = self.key.loan_draft(member, row, &counted);
 
-        let ids = |tags: Vec<SubjectTag>| {
-            self.key.ids(
-                member,
-                ActivityKind::Granted,
-                row.number(),
-                tags.into_iter(),
-            )
-        };
-
         let mut current: Vec<_> = tags(&counted.borrower).collect();
         let mut former: Vec<_> = stored(&item.former).collect();
         if current.is_empty() {
@@ -255,10 +242,10 @@ impl OutboxReader<'_> {
 
         Loan {
             draft: Some(shared.unwrap_or_else(|| Draft {
-                ids: ids(current),
+                ids: self.key.loan_ids(member, row.number(), &current),
                 ..Draft::default()
             })),
-            former_ids: ids(former),
+            former_ids: self.key.loan_ids(member, row.number(), &former),
             overrules: item.overrules,
             is_correction: item.is_correction,
             lost: item

@@ -9,10 +9,9 @@ use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use interlock_node_transport::system::service_manager;
+use interlock_node_transport::system::{Mutex, service_manager};
 use interlock_record::{Domain, PendingRequest, PublicKey, Signature, Signer, SigningFailed};
 use interlock_wire::signer::{SignerRequest, SignerResponse, read_line};
 
@@ -81,8 +80,8 @@ impl ExternalSigner {
     /// # Errors
     /// When it cannot be reached, or has another key.
     pub fn connect(way: SignerAddress, key: PublicKey) -> Result<Self, SigningFailed> {
-        let this = Self::new(way, key);
-        this.check_key(&mut this.client.lock())?;
+        let this = Self::new(SignerClient::new(way), key);
+        this.check_key(&mut this.client.state.lock())?;
         Ok(this)
     }
 
@@ -91,8 +90,8 @@ impl ExternalSigner {
     /// # Errors
     /// When it has another key, or its command cannot be run.
     pub(crate) fn connect_if_up(way: SignerAddress, key: PublicKey) -> Result<Self, SigningFailed> {
-        let this = Self::new(way, key);
-        let checked = this.check_key(&mut this.client.lock());
+        let this = Self::new(SignerClient::new(way), key);
+        let checked = this.check_key(&mut this.client.state.lock());
         match (checked, &this.client.way) {
             (Ok(()) | Err(SigningFailed::Unanswered(_)), _)
             | (Err(SigningFailed::Unavailable(_)), SignerAddress::Socket(_)) => Ok(this),
@@ -105,17 +104,9 @@ impl ExternalSigner {
     /// # Errors
     /// When it cannot be reached, or its key is none.
     pub fn connect_unnamed(way: SignerAddress) -> Result<Self, SigningFailed> {
-        let client = SignerClient {
-            way,
-            state: Mutex::default(),
-        };
-        let key = client.public_key(&mut client.lock())?;
-        Ok(Self {
-            client,
-            key,
-            pending: None,
-            health: SignerHealth::default(),
-        })
+        let client = SignerClient::new(way);
+        let key = client.public_key(&mut client.state.lock())?;
+        Ok(Self::new(client, key))
     }
 
     /// Saves each request in this file until its record is on disk.
@@ -138,17 +129,13 @@ impl ExternalSigner {
 
     /// Asks the signer for its key, and notes an outage unless it names the right one.
     pub(super) fn probe(&self) {
-        let mut state = self.client.lock();
+        let mut state = self.client.state.lock();
         if let Err(error) = self.check_key(&mut state) {
             self.health.note_outage(&error);
         }
     }
 
-    fn new(way: SignerAddress, key: PublicKey) -> Self {
-        let client = SignerClient {
-            way,
-            state: Mutex::default(),
-        };
+    fn new(client: SignerClient, key: PublicKey) -> Self {
         Self {
             client,
             key,
@@ -202,8 +189,11 @@ impl ExternalSigner {
 }
 
 impl SignerClient {
-    fn lock(&self) -> MutexGuard<'_, SignerState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    fn new(way: SignerAddress) -> Self {
+        Self {
+            way,
+            state: Mutex::default(),
+        }
     }
 
     fn public_key(&self, state: &mut SignerState) -> Result<PublicKey, SigningFailed> {
@@ -280,7 +270,7 @@ impl Signer for ExternalSigner {
     }
 
     fn sign(&self, domain: Domain, payload: &[u8]) -> Result<Signature, SigningFailed> {
-        let mut state = self.client.lock();
+        let mut state = self.client.state.lock();
         let signed = self.request_signature(&mut state, domain, payload);
         let is_record = domain == Domain::Record;
         match &signed {

@@ -6,7 +6,6 @@
 //! seed are its associated data, so that nobody changes them unnoticed. The checksum is no secret:
 //! it tells a damaged file from a wrong passphrase.
 
-use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
@@ -14,7 +13,6 @@ use argon2::{Algorithm, Argon2, Params, Version};
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{XChaCha20Poly1305, XNonce};
 use interlock_record::{PublicKey, SigningKey, hex, unhex};
-use sha2::{Digest as _, Sha256};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use super::SecretAccess;
@@ -232,11 +230,8 @@ impl EncryptedKey {
 
     /// The file's text.
     pub fn to_text(&self) -> String {
-        let mut text = self.head();
-        let _ = writeln!(text, "sealed = {}", hex(&self.sealed));
-        let check = checksum(&text);
-        let _ = writeln!(text, "check = {check}");
-        text
+        let lines = format!("{}sealed = {}\n", self.head(), hex(&self.sealed));
+        super::with_checksum(CHECK_DOMAIN, &lines)
     }
 
     /// Reads a file's text.
@@ -248,7 +243,9 @@ impl EncryptedKey {
             lines: text.lines(),
             line: 0,
         };
-        lines.title()?;
+        if lines.next() != TITLE {
+            return Err(KeyFileError::NoKey);
+        }
 
         let cost = KdfCost {
             memory_kib: lines.number("argon2id.memory_kib = ", "argon2id.memory_kib = NUMBER")?,
@@ -267,25 +264,16 @@ impl EncryptedKey {
             })?,
             sealed: lines.bytes("sealed = ", "sealed = 96 hexadecimal digits")?,
         };
-        let check = lines.value("check = ", "check = 64 hexadecimal digits", |text| {
-            (text.len() == 64).then(|| text.to_owned())
+        lines.value("check = ", "check = 64 hexadecimal digits", |text| {
+            (text.len() == 64).then_some(())
         })?;
 
-        let written = this.to_text();
-        let body = written.rsplit_once("check = ").map_or("", |(body, _)| body);
-        // One spelling: whatever differs from what would have been written is damage.
-        if checksum(body) != check || written != text {
+        // There is one spelling, so this checks the checksum too.
+        if this.to_text() != text {
             return Err(KeyFileError::Damaged);
         }
         Ok(this)
     }
-}
-
-fn checksum(body: &str) -> String {
-    let mut hash = Sha256::new();
-    hash.update(CHECK_DOMAIN);
-    hash.update(body.as_bytes());
-    hex(&hash.finalize())
 }
 
 /// The lines of a file as they are read.
@@ -298,14 +286,6 @@ impl<'a> Lines<'a> {
     fn next(&mut self) -> &'a str {
         self.line += 1;
         self.lines.next().unwrap_or_default()
-    }
-
-    fn title(&mut self) -> Result<(), KeyFileError> {
-        if self.next() == TITLE {
-            Ok(())
-        } else {
-            Err(KeyFileError::NoKey)
-        }
     }
 
     fn value<T>(

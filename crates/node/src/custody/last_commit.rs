@@ -10,9 +10,9 @@
 //! A node goes on without the file, and warns: nodes ran before there was one, and their directory
 //! may allow no new files.
 
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read as _};
-use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _, PermissionsExt as _};
+use std::os::unix::fs::{FileExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -22,7 +22,6 @@ use interlock_node_transport::system::clock::{Clock, random};
 use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Time, hex, unhex};
 use interlock_store::{LastCommit, Store, StoreError};
-use sha2::{Digest as _, Sha256};
 use tokio_util::sync::CancellationToken;
 
 use crate::custody::salts::Salts;
@@ -175,14 +174,13 @@ impl LastCommitFile {
         shutdown: &CancellationToken,
     ) -> io::Result<impl Future<Output = ()> + Send + use<>> {
         let file = self.file.as_ref().map(File::try_clone).transpose()?;
-        let shutdown = shutdown.clone().cancelled_owned();
+        let shutdown = shutdown.clone();
         Ok(async move {
             let Some(file) = file else { return };
-            tokio::pin!(shutdown);
             loop {
                 tokio::select! {
                     () = tokio::time::sleep(SYNC_EVERY) => {}
-                    () = &mut shutdown => return,
+                    () = shutdown.cancelled() => return,
                 }
                 let Ok(file) = file.try_clone() else { continue };
                 // An error shows in the next write.
@@ -202,14 +200,7 @@ struct Slot {
 
 /// Opens the file, or makes an empty one, and reads the place that was written last.
 fn open_and_read(path: &Path) -> io::Result<(File, Option<Slot>)> {
-    let mut options = OpenOptions::new();
-    options
-        .read(true)
-        .write(true)
-        .create(true)
-        .truncate(false)
-        .mode(MODE);
-    let file = options.open(path)?;
+    let file = super::open_private(path)?;
     file.set_permissions(std::fs::Permissions::from_mode(MODE))?;
     let slot = read(&file)?;
     if slot.is_none() {
@@ -255,10 +246,7 @@ impl Slot {
             at.micros(),
             hex(salts.secret()),
         );
-        let mut hash = Sha256::new();
-        hash.update(CHECK_DOMAIN);
-        hash.update(&text);
-        let mut bytes = format!("{text}check = {}\n", hex(&hash.finalize())).into_bytes();
+        let mut bytes = super::with_checksum(CHECK_DOMAIN, &text).into_bytes();
         bytes.resize(SLOT_BYTES, b'\n');
         bytes
     }

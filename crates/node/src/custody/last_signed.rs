@@ -7,13 +7,12 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{FileExt as _, MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use interlock_record::{FeedId, RecordId, Signer, hex};
+use interlock_record::{FeedId, Signer};
 use interlock_types::claims::SignedHead;
-use sha2::{Digest as _, Sha256};
 
 use super::file_lock::{LockError, lock};
 
@@ -59,6 +58,15 @@ pub enum LastSignedError {
     },
 }
 
+impl LastSignedError {
+    pub(super) fn io(path: &Path) -> impl Fn(io::Error) -> Self + Copy {
+        move |error| Self::Io {
+            path: path.to_owned(),
+            error,
+        }
+    }
+}
+
 /// The file, open.
 #[derive(Debug)]
 pub struct LastSigned {
@@ -77,10 +85,7 @@ impl LastSigned {
     /// # Errors
     /// [`LastSignedError`].
     pub fn open(path: &Path, feed: FeedId) -> Result<Self, LastSignedError> {
-        let failed = |error| LastSignedError::Io {
-            path: path.to_owned(),
-            error,
-        };
+        let failed = LastSignedError::io(path);
         if !path.try_exists().map_err(failed)? {
             make(path)?;
         }
@@ -103,7 +108,7 @@ impl LastSigned {
         }
 
         // A write that broke off leaves one slot invalid. The other then has the previous record.
-        let slots: Vec<Slot> = bytes.chunks(SLOT_BYTES).filter_map(Slot::read).collect();
+        let slots = bytes.chunks(SLOT_BYTES).filter_map(Slot::read);
         let mut this = Self {
             path: path.to_owned(),
             file,
@@ -112,7 +117,7 @@ impl LastSigned {
             head: None,
             signer: None,
         };
-        match slots.into_iter().max_by_key(|slot| slot.count) {
+        match slots.max_by_key(|slot| slot.count) {
             Some(slot) if slot.feed != feed.to_string() => {
                 return Err(LastSignedError::OtherFeed {
                     path: this.path,
@@ -136,9 +141,7 @@ impl LastSigned {
     /// # Errors
     /// [`LastSignedError`].
     pub fn open_for_node(path: &Path, feed: FeedId) -> Result<Self, LastSignedError> {
-        let mut numbered = path.as_os_str().to_owned();
-        numbered.push(format!(".{}", feed.number.0));
-        let numbered = Path::new(&numbered);
+        let numbered = &path.with_added_extension(feed.number.0.to_string());
         match Self::open(path, feed) {
             Err(LastSignedError::OtherFeed { found, .. })
                 if found.starts_with(&format!("{}/", feed.member)) =>
@@ -193,10 +196,7 @@ impl LastSigned {
         self.file
             .write_all_at(&slot.write(), offset)
             .and_then(|()| self.file.sync_data())
-            .map_err(|error| LastSignedError::Io {
-                path: self.path.clone(),
-                error,
-            })?;
+            .map_err(LastSignedError::io(&self.path))?;
 
         self.count = count;
         self.head = Some(head);
@@ -223,11 +223,7 @@ impl LastSigned {
     /// If somebody has replaced or removed the file since it was opened, opens and locks what is there
     /// now: that is what a second process locks, and what the next start reads.
     fn open_replacement(&mut self) -> Result<(), LastSignedError> {
-        let failed = |error| LastSignedError::Io {
-            path: self.path.clone(),
-            error,
-        };
-        if names(&self.path, &self.file).map_err(failed)? {
+        if names(&self.path, &self.file).map_err(LastSignedError::io(&self.path))? {
             return Ok(());
         }
         let there = Self::open(&self.path, self.feed)?;
@@ -273,19 +269,10 @@ fn names(path: &Path, file: &File) -> io::Result<bool> {
 /// An empty file, on disk with its name. Of two processes that make it at the same time, the second
 /// takes that of the first.
 fn make(path: &Path) -> Result<(), LastSignedError> {
-    let failed = |error| LastSignedError::Io {
-        path: path.to_owned(),
-        error,
-    };
+    let failed = LastSignedError::io(path);
     super::make_parent(path).map_err(failed)?;
     let new = path.with_extension("new");
-    let file = OpenOptions::new()
-        .write(true)
-        .create(true)
-        .truncate(false)
-        .mode(0o600)
-        .open(&new);
-    let file = file.map_err(failed)?;
+    let file = super::open_private(&new).map_err(failed)?;
     lock(&file, &new)?;
     if path.try_exists().map_err(failed)? {
         let _ = std::fs::remove_file(&new);
@@ -312,13 +299,11 @@ struct Slot {
 
 impl Slot {
     fn write(&self) -> Vec<u8> {
-        let mut text = format!(
+        let text = format!(
             "{TITLE}\nfeed = {}\nsequence = {}\nrecord = {}\ncount = {}\n",
             self.feed, self.head.sequence, self.head.id, self.count
         );
-        let check = checksum(&text);
-        text = format!("{text}check = {check}\n");
-        let mut bytes = text.into_bytes();
+        let mut bytes = super::with_checksum(CHECK_DOMAIN, &text).into_bytes();
         bytes.resize(SLOT_BYTES, b'\n');
         bytes
     }
@@ -333,7 +318,7 @@ impl Slot {
             feed: value("feed = ")?,
             head: SignedHead {
                 sequence: value("sequence = ")?.parse().ok()?,
-                id: value("record = ")?.parse::<RecordId>().ok()?,
+                id: value("record = ")?.parse().ok()?,
             },
             count: value("count = ")?.parse().ok()?,
         };
@@ -342,16 +327,9 @@ impl Slot {
     }
 }
 
-fn checksum(text: &str) -> String {
-    let mut hash = Sha256::new();
-    hash.update(CHECK_DOMAIN);
-    hash.update(text.as_bytes());
-    hex(&hash.finalize())
-}
-
 #[cfg(test)]
 mod tests {
-    use interlock_record::FeedNumber;
+    use interlock_record::{FeedNumber, RecordId};
 
     use super::*;
 

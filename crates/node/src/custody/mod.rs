@@ -16,12 +16,14 @@ mod signer_health;
 mod signer_monitor;
 pub mod unconfirmed;
 
-use std::fs::DirBuilder;
+use std::fs::{DirBuilder, File, OpenOptions};
 use std::io;
-use std::os::unix::fs::DirBuilderExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
 use interlock_files::sync_parent;
+use interlock_record::hex;
+use sha2::{Digest as _, Sha256};
 
 pub use interlock_files::SecretAccess;
 pub use signer_monitor::monitor_signer;
@@ -42,4 +44,32 @@ pub(crate) fn make_parent(path: &Path) -> io::Result<()> {
         .mode(0o700)
         .create(directory)?;
     sync_parent(directory)
+}
+
+/// Opens a file for reading and writing, or creates it for its owner only.
+fn open_private(path: &Path) -> io::Result<File> {
+    OpenOptions::new()
+        .read(true)
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .mode(0o600)
+        .open(path)
+}
+
+/// The checksum of a file's content. Each kind of file has a domain of its own.
+fn checksum(domain: &[u8], content: &[u8]) -> [u8; 32] {
+    Sha256::new()
+        .chain_update(domain)
+        .chain_update(content)
+        .finalize()
+        .into()
+}
+
+/// These lines, and a last one with their checksum.
+fn with_checksum(domain: &[u8], lines: &str) -> String {
+    format!(
+        "{lines}check = {}\n",
+        hex(&checksum(domain, lines.as_bytes()))
+    )
 }

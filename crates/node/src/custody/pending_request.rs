@@ -5,14 +5,15 @@
 //! is valid: a write that breaks off leaves the one before. The file is emptied once the record is
 //! on disk.
 
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read as _};
-use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
+use interlock_node_transport::system::Mutex;
 use interlock_record::{PendingRequest, SigningFailed};
-use sha2::{Digest as _, Sha256};
+
+use super::checksum;
 
 const CHECK_DOMAIN: &[u8] = b"interlock/asked-for/v1\0";
 /// Checksum, count and length come before an entry's content.
@@ -45,14 +46,7 @@ impl PendingRequestFile {
         if is_new {
             super::make_parent(path)?;
         }
-        let mut options = OpenOptions::new();
-        let mut file = options
-            .read(true)
-            .write(true)
-            .create(true)
-            .truncate(false)
-            .mode(0o600)
-            .open(path)?;
+        let mut file = super::open_private(path)?;
         if is_new {
             super::sync_parent(path)?;
         }
@@ -79,15 +73,11 @@ impl PendingRequestFile {
             state: Mutex::new(state),
         })
     }
-
-    fn state(&self) -> std::sync::MutexGuard<'_, FileState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl PendingRequest for PendingRequestFile {
     fn save(&self, request: &[u8]) -> Result<(), SigningFailed> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         if state.last == request {
             return Ok(());
         }
@@ -109,11 +99,11 @@ impl PendingRequest for PendingRequestFile {
     }
 
     fn load(&self) -> Vec<u8> {
-        self.state().last.clone()
+        self.state.lock().last.clone()
     }
 
     fn clear(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.last.clear();
         if let Err(error) = state.file.set_len(0) {
             // After a restart the engine sees that the feed has gone on, and ignores the entry.
@@ -126,7 +116,7 @@ fn write(count: u64, what: &[u8]) -> Vec<u8> {
     let mut counted = count.to_be_bytes().to_vec();
     counted.extend((what.len() as u64).to_be_bytes());
     counted.extend(what);
-    let mut entry = checksum(&counted).to_vec();
+    let mut entry = checksum(CHECK_DOMAIN, &counted).to_vec();
     entry.extend(counted);
     entry
 }
@@ -138,15 +128,7 @@ fn read(bytes: &[u8]) -> Option<(u64, &[u8], &[u8])> {
     let length = u64::from_be_bytes(counted.get(8..16)?.try_into().ok()?);
     let end = usize::try_from(length).ok()?.checked_add(HEAD_BYTES - 32)?;
     let (counted, rest) = counted.split_at_checked(end)?;
-    (checksum(counted) == check).then_some((count, &counted[HEAD_BYTES - 32..], rest))
-}
-
-fn checksum(counted: &[u8]) -> [u8; 32] {
-    Sha256::new()
-        .chain_update(CHECK_DOMAIN)
-        .chain_update(counted)
-        .finalize()
-        .into()
+    (checksum(CHECK_DOMAIN, counted) == check).then_some((count, &counted[HEAD_BYTES - 32..], rest))
 }
 
 #[cfg(test)]

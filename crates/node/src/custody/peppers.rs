@@ -13,7 +13,6 @@ use anyhow::ensure;
 use interlock_engine::ledger::rows::PepperId;
 use interlock_record::{Digest, Pepper, Placeholders, SubjectTag, Time, tag};
 use interlock_rules::charter::{Charter, Charters};
-use tokio_util::sync::CancellationToken;
 
 pub use self::required::RequiredPeppers;
 use crate::charter_watch::CharterWatch;
@@ -204,11 +203,7 @@ impl Peppers {
     }
 
     /// Logs an error at the start and whenever a charter version arrives, if its pepper is missing.
-    pub async fn warn_of_missing(
-        self: Arc<Self>,
-        mut charters: CharterWatch,
-        shutdown: CancellationToken,
-    ) {
+    pub async fn warn_of_missing(self: Arc<Self>, mut charters: CharterWatch) {
         let mut logged = None;
         loop {
             let known = charters.now();
@@ -222,10 +217,7 @@ impl Peppers {
                 );
             }
             logged = missing;
-            tokio::select! {
-                () = charters.changed() => {}
-                () = shutdown.cancelled() => return,
-            }
+            charters.changed().await;
         }
     }
 

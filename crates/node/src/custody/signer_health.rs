@@ -1,7 +1,6 @@
 //! The latest failures of an external signer. They can be read while a request to the signer hangs.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
+use interlock_node_transport::system::Mutex;
 use interlock_record::SigningFailed;
 
 /// What the latest requests have shown. Each change is logged.
@@ -19,11 +18,11 @@ struct SignerFailures {
 
 impl SignerHealth {
     pub(super) fn problem(&self) -> Option<String> {
-        self.lock().problem()
+        self.0.lock().problem()
     }
 
     pub(super) fn has_outage(&self) -> bool {
-        self.lock().outage.is_some()
+        self.0.lock().outage.is_some()
     }
 
     pub(super) fn note_outage(&self, error: &SigningFailed) {
@@ -44,7 +43,7 @@ impl SignerHealth {
     }
 
     fn update(&self, change: impl FnOnce(&mut SignerFailures)) {
-        let mut failures = self.lock();
+        let mut failures = self.0.lock();
         let before = failures.problem();
         change(&mut failures);
         match failures.problem() {
@@ -52,10 +51,6 @@ impl SignerHealth {
             Some(why) => tracing::error!("cannot use the external signer: {why}"),
             None => tracing::info!("the external signer works again"),
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, SignerFailures> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

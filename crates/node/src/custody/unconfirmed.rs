@@ -28,10 +28,8 @@ impl UnconfirmedMarker {
         } else {
             path.try_exists()
         };
-        match exists {
-            Ok(exists) => Ok(exists.then_some(Self(path))),
-            Err(error) => Err(LastSignedError::Io { path, error }),
-        }
+        let exists = exists.map_err(LastSignedError::io(&path))?;
+        Ok(exists.then_some(Self(path)))
     }
 
     /// Creates the marker, because another holder of the key may have signed later records.
@@ -40,7 +38,7 @@ impl UnconfirmedMarker {
     /// If the marker cannot be created.
     pub fn set(last_signed: &LastSigned) -> Result<(), LastSignedError> {
         let path = path_beside(last_signed);
-        create(&path).map_err(|error| LastSignedError::Io { path, error })
+        create(&path).map_err(LastSignedError::io(&path))
     }
 
     /// Removes the marker, if there is one.
@@ -64,9 +62,7 @@ impl UnconfirmedMarker {
 }
 
 fn path_beside(last_signed: &LastSigned) -> PathBuf {
-    let mut name = last_signed.path().as_os_str().to_owned();
-    name.push(".unconfirmed");
-    name.into()
+    last_signed.path().with_added_extension("unconfirmed")
 }
 
 fn create(path: &Path) -> io::Result<()> {

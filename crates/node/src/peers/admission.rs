@@ -6,9 +6,10 @@
 //! the charter has members. The arithmetic is in [`super::budget`].
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use interlock_record::MemberId;
 use interlock_wire::peer_refusal;
 use tokio::sync::watch;
@@ -134,7 +135,7 @@ impl Admission {
         member: MemberId,
         work: impl FnOnce(&mut Account, Duration) -> T,
     ) -> T {
-        let mut accounts = self.accounts.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut accounts = self.accounts.lock();
         let now = self.started.elapsed();
         let account = accounts.entry(member).or_insert_with(|| Account {
             budget: Budget::new(now),
@@ -227,11 +228,10 @@ impl Admission {
 
     /// Charges a member for the size of a frame, in bytes and in records.
     pub(super) fn charge_frame(&self, member: MemberId, bytes: usize, records: usize) {
-        let whole = |number: usize| u64::try_from(number).unwrap_or(u64::MAX);
         self.with_account(member, |account, now| {
             account
                 .budget
-                .charge_volume(whole(bytes), whole(records), now);
+                .charge_volume(bytes as u64, records as u64, now);
         });
     }
 
@@ -258,8 +258,7 @@ impl Admission {
     /// Sets how many records are expected from a member because this node pulled them: they are not
     /// charged, known or not.
     pub(super) fn expect_records(&self, member: MemberId, records: usize) {
-        let records = u64::try_from(records).unwrap_or(u64::MAX);
-        self.with_account(member, |account, _| account.expected = records);
+        self.with_account(member, |account, _| account.expected = records as u64);
     }
 
     /// Charges a member for what it did.
@@ -336,14 +335,10 @@ impl Admission {
             AccountView {
                 standing,
                 left,
-                overdrawn: account.budget.overdrawn_by().map(ViolationKind::name),
-                pauses: account.budget.pauses(),
-                shut_outs: account.budget.shut_outs(),
-                refused: account
-                    .refused
-                    .iter()
-                    .map(|(code, count)| (*code, *count))
-                    .collect(),
+                overdrawn: account.budget.overdrawn_by.map(ViolationKind::name),
+                pauses: account.budget.pauses,
+                shut_outs: account.budget.shut_outs,
+                refused: account.refused.clone().into_iter().collect(),
             }
         })
     }

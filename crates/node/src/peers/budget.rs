@@ -203,12 +203,15 @@ pub struct Budget {
     stale: Bucket,
     pulls: Bucket,
     state: AccountState,
-    overdrawn_by: Option<ViolationKind>,
+    /// The bucket that was overdrawn last.
+    pub overdrawn_by: Option<ViolationKind>,
     /// Pauses in a row, and when the last of them ended or will end.
     in_a_row: u32,
     last_pause: Duration,
-    pauses: u64,
-    shut_outs: u64,
+    /// How often the member was paused.
+    pub pauses: u64,
+    /// How often the member was shut out.
+    pub shut_outs: u64,
 }
 
 impl Budget {
@@ -317,21 +320,6 @@ impl Budget {
             AccountState::Paused { until } => Some(volume_delay.max(until.saturating_sub(now))),
             AccountState::Shut { .. } => None,
         }
-    }
-
-    /// The bucket that was overdrawn last.
-    pub const fn overdrawn_by(&self) -> Option<ViolationKind> {
-        self.overdrawn_by
-    }
-
-    /// How often the member was paused.
-    pub const fn pauses(&self) -> u64 {
-        self.pauses
-    }
-
-    /// How often the member was shut out.
-    pub const fn shut_outs(&self) -> u64 {
-        self.shut_outs
     }
 }
 

@@ -4,11 +4,12 @@
 //! and acts as the server on it, so pushes, pulls and admission work as on any other.
 
 use std::pin::Pin;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::MutexGuard;
 
 use interlock_node_transport::connection::{
     CONNECT_TIMEOUT, DialError, Dialled, HANDSHAKE_TIMEOUT, HandshakeError, PeerConnection,
 };
+use interlock_node_transport::system::Mutex;
 use interlock_record::{FeedId, MemberId};
 use interlock_wire::peer::{Callback, CallbackRequest, reply_frame};
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -50,7 +51,7 @@ impl std::fmt::Debug for Callbacks {
 
 impl Callbacks {
     fn expected(&self) -> MutexGuard<'_, Vec<(FeedId, oneshot::Sender<Connecting>)>> {
-        let mut expected = self.expected.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut expected = self.expected.lock();
         expected.retain(|(_, caller)| !caller.is_closed());
         expected
     }

@@ -2,9 +2,9 @@
 //! What follows from that is decided by the replica.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::replica::{ClockSample, Input, LastFrames};
+use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::clock::Clock;
 use interlock_record::{FeedId, FeedNumber};
 use interlock_wire::peer::{self, push_frame};
@@ -26,13 +26,10 @@ impl FrameClock {
         }
     }
 
-    fn last(&self) -> MutexGuard<'_, BTreeMap<FeedNumber, LastFrames>> {
-        self.last.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// The times in a frame that is sent to a peer now.
     pub(super) fn times(&self, to: FeedId) -> peer::FrameTimes {
-        self.last()
+        self.last
+            .lock()
             .entry(to.number)
             .or_default()
             .times(to.member, self.clock.now())
@@ -52,7 +49,7 @@ impl FrameClock {
     /// Compares the clocks by the times in a frame that a peer has just sent.
     pub(super) fn compare(&self, with: FeedId, times: Option<&peer::FrameTimes>) -> Option<Input> {
         let times = interlock_wire::frame_times(times?)?;
-        let sample: ClockSample = self.last().entry(with.number).or_default().note(
+        let sample: ClockSample = self.last.lock().entry(with.number).or_default().note(
             with.member,
             times,
             self.clock.now(),

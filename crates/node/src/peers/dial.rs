@@ -18,7 +18,7 @@ use tokio_stream::StreamExt as _;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::Channel;
-use tonic::{Code, Status, Streaming};
+use tonic::{Status, Streaming};
 
 use super::link_error::LinkError;
 use super::offer_drafts::keep_offering;
@@ -44,8 +44,6 @@ const REFUSAL_LOG_INTERVAL: Duration = Duration::from_secs(1);
 /// that is removed may have a trustee, whose node still needs what others publish.
 pub async fn dial_members(context: PeerContext) {
     let mut charters = context.charters.clone();
-    let shutdown = context.shutdown.cancelled();
-    tokio::pin!(shutdown);
     let mut tasks: BTreeMap<MemberId, AbortOnDrop> = BTreeMap::new();
     loop {
         let newest = charters.now().newest().clone();
@@ -55,13 +53,7 @@ pub async fn dial_members(context: PeerContext) {
             .filter(|member| **member != context.me && newest.has_active_feed(**member))
             .copied()
             .collect();
-        let outdated: Vec<MemberId> = tasks
-            .keys()
-            .filter(|member| !wanted.contains(member))
-            .copied()
-            .collect();
-
-        for member in outdated {
+        while let Some(&member) = tasks.keys().find(|member| !wanted.contains(member)) {
             tasks.remove(&member);
             close_stream(&context, member, LinkKind::Direct).await;
             context.links.set_error(member, LinkError::Left);
@@ -74,7 +66,7 @@ pub async fn dial_members(context: PeerContext) {
 
         tokio::select! {
             () = charters.changed() => {}
-            () = &mut shutdown => break,
+            () = context.shutdown.cancelled() => break,
         }
     }
 
@@ -94,8 +86,6 @@ impl Drop for AbortOnDrop {
 
 /// Opens a stream to `member` whenever there is none, until the node shuts down.
 async fn keep_dialing(context: PeerContext, member: MemberId) {
-    let shutdown = context.shutdown.cancelled();
-    tokio::pin!(shutdown);
     let mut back_off = BACK_OFF;
     let mut tries = 0u32;
     loop {
@@ -103,7 +93,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
         let tried = charters.address_of(member);
         let StreamEnd { was_open, why } = tokio::select! {
             end = dial_and_push(&context, member) => end,
-            () = &mut shutdown => return,
+            () = context.shutdown.cancelled() => return,
         };
         if was_open {
             back_off = BACK_OFF;
@@ -115,7 +105,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
         tokio::select! {
             biased;
             () = confirm_retirement(&context, member, &why) => {}
-            () = &mut shutdown => return,
+            () = context.shutdown.cancelled() => return,
         }
 
         tries = tries.wrapping_add(1);
@@ -127,7 +117,7 @@ async fn keep_dialing(context: PeerContext, member: MemberId) {
                 back_off = BACK_OFF;
                 continue;
             }
-            () = &mut shutdown => return,
+            () = context.shutdown.cancelled() => return,
         }
         back_off = (back_off * 2).min(MAX_BACK_OFF);
     }
@@ -148,10 +138,7 @@ pub(super) async fn keep_callback(
         tokio::time::sleep(wait).await;
         match links.request_callback(node).await {
             Ok(dialled) => push_until_closed(context, dialled, kind, None).await,
-            Err(error) => StreamEnd {
-                was_open: false,
-                why: error.into(),
-            },
+            Err(error) => StreamEnd::not_opened(error),
         }
     };
 
@@ -197,22 +184,31 @@ struct StreamEnd {
     why: LinkError,
 }
 
+impl StreamEnd {
+    fn not_opened(why: impl Into<LinkError>) -> Self {
+        Self {
+            was_open: false,
+            why: why.into(),
+        }
+    }
+
+    const fn closed(why: LinkError) -> Self {
+        Self {
+            was_open: true,
+            why,
+        }
+    }
+}
+
 /// Dials a peer and lets the replica push to it, until the stream ends.
 async fn dial_and_push(context: &PeerContext, member: MemberId) -> StreamEnd {
     let (dialled, address) = match context.dial(member).await {
         Ok(dialled) => dialled,
-        Err(error) => {
-            return StreamEnd {
-                was_open: false,
-                why: error.into(),
-            };
-        }
+        Err(error) => return StreamEnd::not_opened(error),
     };
     tokio::select! {
         end = push_until_closed(context, dialled, LinkKind::Direct, Some(&address)) => end,
-        () = answers_elsewhere(context, member, &address) => {
-            StreamEnd { was_open: true, why: LinkError::Moved }
-        }
+        () = answers_elsewhere(context, member, &address) => StreamEnd::closed(LinkError::Moved),
     }
 }
 
@@ -223,15 +219,6 @@ async fn push_until_closed(
     kind: LinkKind,
     address: Option<&str>,
 ) -> StreamEnd {
-    let not_opened = |why: LinkError| StreamEnd {
-        was_open: false,
-        why,
-    };
-    let closed = |why: LinkError| StreamEnd {
-        was_open: true,
-        why,
-    };
-
     let Dialled {
         channel,
         peer,
@@ -250,12 +237,12 @@ async fn push_until_closed(
     let (frames, mut replies, hello) =
         match open_stream(channel.clone(), hello, context.limits.queued_frames, stamp).await {
             Ok(opened) => opened,
-            Err(why) => return not_opened(why),
+            Err(why) => return StreamEnd::not_opened(why),
         };
 
     let named = match charter_named(context, member, &hello) {
         Ok(named) => named,
-        Err(why) => return not_opened(why),
+        Err(why) => return StreamEnd::not_opened(why),
     };
     if let Some(compared) = context.clock.compare(node, hello.times.as_ref()) {
         let _ = context.writer.submit(compared).await;
@@ -267,11 +254,11 @@ async fn push_until_closed(
         .links
         .opened(node, kind, address.map(str::to_owned), frames)
     {
-        return not_opened(LinkError::Closed);
+        return StreamEnd::not_opened(LinkError::Closed);
     }
     for input in [Input::Dialled(member), named] {
         if context.writer.submit(input).await.is_err() {
-            return not_opened(LinkError::ShuttingDown);
+            return StreamEnd::not_opened(LinkError::ShuttingDown);
         }
     }
     drop(changing);
@@ -288,7 +275,7 @@ async fn push_until_closed(
                 if context.roster.key(peer.feed()).is_some() {
                     continue;
                 }
-                return closed(LinkError::FeedRetired);
+                return StreamEnd::closed(LinkError::FeedRetired);
             }
         };
         match reply {
@@ -304,7 +291,7 @@ async fn push_until_closed(
                     Some(reply_frame::Kind::Hello(hello)) => {
                         match charter_named(context, member, &hello) {
                             Ok(named) => _ = context.writer.submit(named).await,
-                            Err(why) => return closed(why),
+                            Err(why) => return StreamEnd::closed(why),
                         }
                     }
                     Some(reply_frame::Kind::Refused(peer::Refused { reason, detail }))
@@ -321,8 +308,8 @@ async fn push_until_closed(
                     Some(reply_frame::Kind::Refused(_)) | None => {}
                 }
             }
-            Ok(None) => return closed(LinkError::Closed),
-            Err(status) => return closed(describe(&status)),
+            Ok(None) => return StreamEnd::closed(LinkError::Closed),
+            Err(status) => return StreamEnd::closed(describe(&status)),
         }
     }
 }
@@ -399,33 +386,10 @@ fn describe(status: &Status) -> LinkError {
     use tonic_types::StatusExt as _;
     let reason = status
         .get_details_error_info()
-        .map_or_else(|| code_name(status.code()).to_owned(), |info| info.reason);
+        .map_or_else(|| format!("{:?}", status.code()), |info| info.reason);
     LinkError::Failed {
         reason,
         error: status.message().to_owned(),
-    }
-}
-
-/// How the operator's API writes a code of gRPC.
-const fn code_name(code: Code) -> &'static str {
-    match code {
-        Code::Ok => "Ok",
-        Code::Cancelled => "Cancelled",
-        Code::Unknown => "Unknown",
-        Code::InvalidArgument => "InvalidArgument",
-        Code::DeadlineExceeded => "DeadlineExceeded",
-        Code::NotFound => "NotFound",
-        Code::AlreadyExists => "AlreadyExists",
-        Code::PermissionDenied => "PermissionDenied",
-        Code::ResourceExhausted => "ResourceExhausted",
-        Code::FailedPrecondition => "FailedPrecondition",
-        Code::Aborted => "Aborted",
-        Code::OutOfRange => "OutOfRange",
-        Code::Unimplemented => "Unimplemented",
-        Code::Internal => "Internal",
-        Code::Unavailable => "Unavailable",
-        Code::DataLoss => "DataLoss",
-        Code::Unauthenticated => "Unauthenticated",
     }
 }
 

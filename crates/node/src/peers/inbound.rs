@@ -5,8 +5,9 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 
+use interlock_node_transport::system::Mutex;
 use interlock_record::{FeedId, MemberId, RecordId};
 use interlock_types::claims::HeadClaim;
 use interlock_wire::peer::{Callback, ReplyFrame, reply_frame};
@@ -32,7 +33,7 @@ impl InboundStream {
 
     /// The head of `feed` that was last announced on this stream.
     pub(super) fn head(&self, feed: FeedId) -> Option<(u64, RecordId)> {
-        lock(&self.heads).get(&feed).copied()
+        self.heads.lock().get(&feed).copied()
     }
 }
 
@@ -50,7 +51,7 @@ impl InboundStreams {
         callback: Callback,
         replies: mpsc::Sender<ReplyFrame>,
     ) -> Arc<InboundStream> {
-        let mut streams = lock(&self.streams);
+        let mut streams = self.streams.lock();
         let number = self.count.fetch_add(1, Ordering::Relaxed);
         let stream = Arc::new(InboundStream {
             number,
@@ -67,7 +68,7 @@ impl InboundStreams {
 
     /// The latest stream of each of a member's nodes. Earlier ones are probably broken.
     pub(super) fn of(&self, member: MemberId) -> BTreeMap<FeedId, Arc<InboundStream>> {
-        let streams = lock(&self.streams);
+        let streams = self.streams.lock();
         let open = streams
             .get(&member)
             .into_iter()
@@ -86,7 +87,10 @@ impl InboundStreams {
         let mut others = self.of(stream.node.member);
         others.remove(&stream.node);
         for claim in claims {
-            lock(&stream.heads).insert(claim.feed, (claim.sequence, claim.id));
+            stream
+                .heads
+                .lock()
+                .insert(claim.feed, (claim.sequence, claim.id));
             let heads = others.values().filter_map(|other| other.head(claim.feed));
             if let Some(highest) = heads
                 .max()
@@ -96,10 +100,6 @@ impl InboundStreams {
             }
         }
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

@@ -6,15 +6,17 @@ use std::sync::Arc;
 
 use interlock_node_transport::connection::TransportKeys;
 use interlock_node_transport::connection::{
-    Credentials, Dial as _, Dialled, IdentityError, Network, Roster, Transport,
+    Credentials, Dial as _, Dialled, IdentityError, Network, Transport,
 };
 use interlock_node_transport::system::clock::Clock;
-use interlock_record::{ConsortiumId, FeedId, MemberId, Pepper, PublicKey, Signer};
+use interlock_record::{ConsortiumId, FeedId, MemberId, Pepper, Signer};
 use interlock_rules::charter::{Charters, SignedCharter};
 use interlock_wire::peer::gossip_client::GossipClient;
 use interlock_wire::peer::peppers_client::PeppersClient;
 use interlock_wire::peer::{FetchChartersRequest, FetchPeppersRequest};
+use tokio::sync::watch;
 
+use crate::charter_watch::CharterWatch;
 use crate::counter::keys::CounterKey;
 use crate::peers::MAX_CHARTER_MESSAGE_BYTES;
 
@@ -40,22 +42,6 @@ pub struct NoAnswer {
     pub is_refusal: bool,
     /// What happened.
     pub why: String,
-}
-
-/// The members that a charter names, as far as the new one knows it.
-struct KnownMembers(Charters);
-
-impl Roster for KnownMembers {
-    fn consortium(&self) -> ConsortiumId {
-        self.0.consortium()
-    }
-
-    fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        self.0
-            .feed(feed)
-            .filter(|feed| feed.last.is_none())
-            .map(|feed| feed.key)
-    }
 }
 
 /// Asks the members that `known` names, one after the other, until a response `is_enough`.
@@ -88,7 +74,8 @@ pub async fn ask_members(
         .map(|(id, member)| (id, member.address.clone()))
         .collect();
 
-    let roster = Arc::new(KnownMembers(known));
+    let (_, known) = watch::channel(Arc::new(known));
+    let roster = Arc::new(CharterWatch::new(known));
     let transport = Transport {
         network,
         credentials,

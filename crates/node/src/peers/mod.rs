@@ -40,11 +40,11 @@ pub use clocks::FrameClock;
 pub use dial::dial_members;
 pub use pull::{PullTask, run_pulls};
 pub use push::{Links, PeerEffects};
-pub use serve_peppers::PepperService;
-pub use service::{PeerServer, PeerService};
+pub use service::PeerService;
 
 use crate::charter_watch::CharterWatch;
 use crate::counter::keys::CounterKey;
+use crate::custody::peppers::Peppers;
 use crate::readiness::disk_space::DiskWatch;
 use crate::writer::WriterHandle;
 
@@ -77,6 +77,8 @@ pub struct PeerContext {
     pub feed: FeedId,
     /// The accounts of retired keys. They are separate so that a stolen key cannot spend its member's.
     pub retired_admission: Arc<admission::Admission>,
+    /// The node's peppers, for members that lack them.
+    pub peppers: Arc<Peppers>,
     /// The lenders' counter key, for members that lack it.
     pub counter_key: Option<Arc<CounterKey>>,
     /// The current charters.

@@ -3,20 +3,20 @@
 
 use interlock_engine::replica::{CharterReader, Input};
 use interlock_node_transport::system::threads::run_blocking;
-use interlock_record::MemberId;
+use interlock_record::{FeedId, MemberId};
 use interlock_rules::charter::{BadCharter, SignedCharter};
 use interlock_store::Store;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
-use interlock_wire::peer::charter_offers_server::{CharterOffers, CharterOffersServer};
+use interlock_wire::peer::charter_offers_server::CharterOffers;
 use interlock_wire::peer::{OfferChartersRequest, OfferChartersResponse};
 use prost::Message as _;
 use tokio::time::timeout;
 use tonic::{Request, Response, Status, Streaming};
 
+use super::PeerContext;
 use super::budget::Cost;
 use super::service::PeerService;
 use super::timeouts::{OFFER_TIMEOUT, TransferTimeout};
-use super::{MAX_CHARTER_MESSAGE_BYTES, PeerContext};
 
 /// How many versions are offered at once. The peer then names what it has, and is offered the rest.
 const MAX_OFFERED: usize = 16;
@@ -54,25 +54,14 @@ fn versions_from(store: &Store, version: u32) -> anyhow::Result<Vec<OfferCharter
     Ok(offers)
 }
 
-impl PeerService {
-    /// The service that takes offers, for a tonic server.
-    pub fn offers_server(context: PeerContext) -> CharterOffersServer<Self> {
-        CharterOffersServer::new(Self { context })
-            .max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES)
-    }
-}
-
 #[tonic::async_trait]
 impl CharterOffers for PeerService {
     async fn offer_charters(
         &self,
         request: Request<Streaming<OfferChartersRequest>>,
     ) -> Result<Response<OfferChartersResponse>, Status> {
-        let member = self.authorize(&request)?.member();
+        let (FeedId { member, .. }, _permit) = self.admit_pull(&request)?;
         let admission = &self.context.links.admission;
-        let _permit = admission
-            .admit_pull(member)
-            .map_err(|error| self.rejected(error))?;
         let mut offers = request.into_inner();
         let mut transfer = TransferTimeout::default();
         let slow = |_| Status::deadline_exceeded("the offer is too slow");

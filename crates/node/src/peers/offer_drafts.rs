@@ -12,7 +12,7 @@ use interlock_record::FeedId;
 use interlock_rules::charter::MAX_CHARTER_BYTES;
 use interlock_types::drafts::{DraftOffer, MAX_DRAFTS_PER_NODE};
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
-use interlock_wire::peer::draft_offers_server::{DraftOffers, DraftOffersServer};
+use interlock_wire::peer::draft_offers_server::DraftOffers;
 use interlock_wire::peer::{OfferDraftsRequest, OfferDraftsResponse};
 use prost::Message as _;
 use tokio::time::{sleep, timeout};
@@ -24,7 +24,8 @@ use super::timeouts::OFFER_TIMEOUT;
 use super::{Links, MAX_MESSAGE_BYTES, PeerContext};
 
 /// The largest offer: its documents, and room for signers and votes.
-const MAX_OFFER_BYTES: usize = MAX_DRAFTS_PER_NODE * MAX_CHARTER_BYTES + MAX_MESSAGE_BYTES;
+pub(super) const MAX_OFFER_BYTES: usize =
+    MAX_DRAFTS_PER_NODE * MAX_CHARTER_BYTES + MAX_MESSAGE_BYTES;
 /// The pause after an offer, because offers share the peer's budget with pulls.
 const OFFER_INTERVAL: Duration = Duration::from_millis(300);
 /// The pause after a failed offer.
@@ -73,25 +74,15 @@ async fn send(channel: Channel, offer: OfferDraftsRequest) -> anyhow::Result<()>
     Ok(())
 }
 
-impl PeerService {
-    /// The service that takes drafts and votes, for a tonic server.
-    pub fn drafts_server(context: PeerContext) -> DraftOffersServer<Self> {
-        DraftOffersServer::new(Self { context }).max_decoding_message_size(MAX_OFFER_BYTES)
-    }
-}
-
 #[tonic::async_trait]
 impl DraftOffers for PeerService {
     async fn offer_drafts(
         &self,
         request: Request<Streaming<OfferDraftsRequest>>,
     ) -> Result<Response<OfferDraftsResponse>, Status> {
-        let from = self.authorize(&request)?.feed();
+        let (from, _permit) = self.admit_pull(&request)?;
         let member = from.member;
         let admission = &self.context.links.admission;
-        let _permit = admission
-            .admit_pull(member)
-            .map_err(|error| self.rejected(error))?;
 
         let mut messages = request.into_inner();
         let read =

@@ -14,7 +14,6 @@ use tokio::task::JoinSet;
 use tonic::Streaming;
 
 use super::admission::Admission;
-use super::budget::refusal_cost;
 use super::offer_charters::offer_charters;
 use super::route::Route;
 use super::timeouts::TransferTimeout;
@@ -42,8 +41,6 @@ pub enum PullTask {
 /// Runs the pulls that the replica starts, until the node shuts down. The replica runs one pull per
 /// peer at a time, so their number is bounded.
 pub async fn run_pulls(context: PeerContext, mut tasks: mpsc::Receiver<PullTask>) {
-    let shutdown = context.shutdown.cancelled();
-    tokio::pin!(shutdown);
     let mut running = JoinSet::new();
     loop {
         tokio::select! {
@@ -52,7 +49,7 @@ pub async fn run_pulls(context: PeerContext, mut tasks: mpsc::Receiver<PullTask>
                 running.spawn(run_pull(context.clone(), task));
             }
             Some(_) = running.join_next() => {}
-            () = &mut shutdown => return,
+            () = context.shutdown.cancelled() => return,
         }
     }
 }
@@ -206,8 +203,7 @@ async fn receive_chunks(
                 commits.begin(records).await?;
             }
             Err(refused) => {
-                context.links.count_refusal(refused.code);
-                admission.charge_refusal(from, refused.code, refusal_cost(refused.code));
+                context.links.charge_refusal(from, refused.code);
                 return Err(refused.into());
             }
         }

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 
 use interlock_engine::mailbox::Mailbox;
 use interlock_engine::replica::{ContentAnswer, Effect, Input, PullEnd};
+use interlock_node_transport::system::Mutex;
 use interlock_record::{FeedId, FeedNumber, MemberId};
 use interlock_rules::charter::Charters;
 use interlock_types::claims::FrontierCompleteness;
@@ -103,7 +104,7 @@ struct PushQueue {
 
 impl Links {
     fn state(&self) -> MutexGuard<'_, LinkState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// A stream to a node is open: it takes its frames from the receiver of `frames`. Returns
@@ -223,6 +224,13 @@ impl Links {
         *self.state().refusals.entry(reason).or_default() += 1;
     }
 
+    /// Counts a refusal, and charges the peer what it costs.
+    pub(super) fn charge_refusal(&self, peer: MemberId, reason: &'static str) {
+        self.count_refusal(reason);
+        self.admission
+            .charge_refusal(peer, reason, refusal_cost(reason));
+    }
+
     /// Why there is no direct stream to a peer.
     pub fn error(&self, peer: MemberId) -> Option<LinkError> {
         self.state().errors.get(&peer).cloned()
@@ -258,10 +266,7 @@ impl Links {
     /// The newest version of the charter's rules that a peer's program knows, as it last said; none: it
     /// has said nothing since this node's start.
     pub fn newest_rules(&self, peer: MemberId) -> Option<u32> {
-        self.state()
-            .capabilities
-            .get(&peer)
-            .map(|it| it.newest_rules)
+        Some(self.capabilities(peer)?.newest_rules)
     }
 
     /// Why this node does not listen where the charter says it is; none: it does.
@@ -285,11 +290,7 @@ impl Links {
 
     /// How often something was refused, by reason.
     pub fn refusals(&self) -> Vec<(&'static str, u64)> {
-        self.state()
-            .refusals
-            .iter()
-            .map(|(reason, count)| (*reason, *count))
-            .collect()
+        self.state().refusals.clone().into_iter().collect()
     }
 
     /// Charges a peer for something that is refused, and sends it the reason if it has a stream
@@ -309,28 +310,17 @@ impl Links {
 
 /// Runs the replica's effects on peers.
 pub struct PeerEffects {
-    links: Arc<Links>,
-    writer: WriterHandle,
-    pulls: mpsc::Sender<PullTask>,
-    charters: watch::Sender<Arc<Charters>>,
+    /// The streams to peers.
+    pub links: Arc<Links>,
+    /// Learns of what could not be queued.
+    pub writer: WriterHandle,
+    /// Starts pulls.
+    pub pulls: mpsc::Sender<PullTask>,
+    /// Publishes changed charters.
+    pub charters: watch::Sender<Arc<Charters>>,
 }
 
 impl PeerEffects {
-    /// Starts pulls through `pulls`, and publishes changed charters through `charters`.
-    pub fn new(
-        links: Arc<Links>,
-        writer: WriterHandle,
-        pulls: mpsc::Sender<PullTask>,
-        charters: watch::Sender<Arc<Charters>>,
-    ) -> Self {
-        Self {
-            links,
-            writer,
-            pulls,
-            charters,
-        }
-    }
-
     /// Runs an effect, without waiting for anybody.
     pub fn run(&mut self, effect: Effect) {
         match effect {

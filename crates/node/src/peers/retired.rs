@@ -7,8 +7,6 @@ use std::sync::Arc;
 use interlock_engine::replica::CharterReader;
 use interlock_node_transport::connection::{PeerIdentity, Roster};
 use interlock_record::{ConsortiumId, FeedId, MemberId, PublicKey};
-use interlock_rules::charter::Charter;
-use interlock_store::Store;
 use interlock_wire::peer::{FetchChartersRequest, FetchChartersResponse};
 use interlock_wire::peer_refusal;
 use tonic::{Code, Request, Status};
@@ -18,7 +16,7 @@ use super::admission::Admission;
 use super::link_error::LinkError;
 use super::pull::fetch_charters;
 use super::route::Route;
-use super::serve_pull::{ChunkStream, Chunks, stream_chunks};
+use super::serve_pull::{ChunkStream, stream_chunks};
 use super::service::PeerService;
 use crate::charter_watch::CharterWatch;
 
@@ -108,42 +106,20 @@ impl PeerService {
         };
         let permit = self.context.retired_admission.admit_pull(caller.member());
         let permit = permit.map_err(|error| self.rejected(error))?;
-        let reader = CharterReader::new(request.get_ref().from_version);
+        let mut reader = CharterReader::new(request.get_ref().from_version);
         let served: Vec<_> = match displaced {
             Some(_) => charters.known().cloned().collect(),
             None => charters.chain().to_vec(),
         };
-        let chain = ChainUpTo {
-            store: self.context.store.clone(),
-            reader,
-            served,
-            last,
+        let store = self.context.store.clone();
+        let chain = move || {
+            while let Some(signed) = reader.next(&store)? {
+                if let Some(charter) = served.iter().find(|it| it.text == signed.document) {
+                    return Ok((charter.version <= last).then(|| (&signed).into()));
+                }
+            }
+            Ok(None)
         };
         Ok(Some(stream_chunks(chain, permit)))
-    }
-}
-
-/// The versions among `served` up to `last`.
-struct ChainUpTo {
-    store: Store,
-    reader: CharterReader,
-    served: Vec<Arc<Charter>>,
-    last: u32,
-}
-
-impl Chunks for ChainUpTo {
-    type Chunk = FetchChartersResponse;
-
-    fn next(&mut self) -> anyhow::Result<Option<FetchChartersResponse>> {
-        while let Some(signed) = self.reader.next(&self.store)? {
-            if let Some(charter) = self
-                .served
-                .iter()
-                .find(|charter| charter.text == signed.document)
-            {
-                return Ok((charter.version <= self.last).then(|| (&signed).into()));
-            }
-        }
-        Ok(None)
     }
 }

@@ -5,10 +5,10 @@
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
-use interlock_engine::replica::{CharterReader, PullReader};
+use interlock_engine::replica::PullReader;
 use interlock_node_transport::system::threads::run_blocking;
 use interlock_store::Store;
-use interlock_wire::peer::{FetchChartersResponse, PullResponse};
+use interlock_wire::peer::PullResponse;
 use prost::Message;
 use tokio::sync::mpsc;
 use tokio_stream::Stream;
@@ -20,18 +20,6 @@ use super::timeouts::TransferTimeout;
 
 /// How many chunks are queued for a peer, beside the one that is being sent.
 const MAX_WAITING_CHUNKS: usize = 1;
-
-/// Reads a response from the store, chunk by chunk.
-pub(super) trait Chunks: Send + 'static {
-    /// The content of one message.
-    type Chunk: Message + 'static;
-
-    /// Reads the next chunk; `None` at the end.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
-    fn next(&mut self) -> anyhow::Result<Option<Self::Chunk>>;
-}
 
 /// A response as it is sent to a peer.
 pub(super) struct ChunkStream<T> {
@@ -49,12 +37,15 @@ impl<T> Stream for ChunkStream<T> {
     }
 }
 
-/// Starts to send a response.
-pub(super) fn stream_chunks<C: Chunks>(chunks: C, permit: Permit) -> ChunkStream<C::Chunk> {
+/// Starts to send a response. `next_chunk` reads it from the store, and returns `None` at the end.
+pub(super) fn stream_chunks<T: Message + 'static>(
+    next_chunk: impl FnMut() -> anyhow::Result<Option<T>> + Send + 'static,
+    permit: Permit,
+) -> ChunkStream<T> {
     let (sender, receiver) = mpsc::channel(MAX_WAITING_CHUNKS);
     let peer = permit.member();
     tokio::spawn(async move {
-        if let Err(error) = send_chunks(chunks, &sender).await {
+        if let Err(error) = send_chunks(next_chunk, &sender).await {
             tracing::error!(%peer, %error, "cannot read what a peer asked for");
             let _ = sender.try_send(Err(Status::internal("cannot read what was asked for")));
         }
@@ -65,9 +56,9 @@ pub(super) fn stream_chunks<C: Chunks>(chunks: C, permit: Permit) -> ChunkStream
     }
 }
 
-async fn send_chunks<C: Chunks>(
-    mut chunks: C,
-    sender: &mpsc::Sender<Result<C::Chunk, Status>>,
+async fn send_chunks<T: Message + 'static>(
+    mut next_chunk: impl FnMut() -> anyhow::Result<Option<T>> + Send + 'static,
+    sender: &mpsc::Sender<Result<T, Status>>,
 ) -> anyhow::Result<()> {
     let mut transfer = TransferTimeout::default();
     loop {
@@ -76,11 +67,7 @@ async fn send_chunks<C: Chunks>(
             return Ok(());
         };
         let next;
-        (chunks, next) = run_blocking(move || {
-            let next = chunks.next();
-            (chunks, next)
-        })
-        .await?;
+        (next, next_chunk) = run_blocking(move || (next_chunk(), next_chunk)).await?;
         let Some(chunk) = next? else { return Ok(()) };
         transfer.transferred(chunk.encoded_len());
         room.send(Ok(chunk));
@@ -88,75 +75,31 @@ async fn send_chunks<C: Chunks>(
 }
 
 /// The records of the ranges that a peer pulls.
-pub(super) struct RecordChunks {
+pub(super) fn record_chunks(
     store: Store,
-    reader: PullReader,
+    mut reader: PullReader,
     chunk_bytes: usize,
-    /// A record that did not fit into the last chunk.
-    left: Option<Vec<u8>>,
-}
-
-impl RecordChunks {
-    pub(super) const fn new(store: Store, reader: PullReader, chunk_bytes: usize) -> Self {
-        Self {
-            store,
-            reader,
-            chunk_bytes,
-            left: None,
-        }
-    }
-
-    fn next_record(&mut self) -> anyhow::Result<Option<Vec<u8>>> {
-        match self.left.take() {
-            Some(left) => Ok(Some(left)),
-            None => Ok(self.reader.next(&self.store)?),
-        }
-    }
-}
-
-impl Chunks for RecordChunks {
-    type Chunk = PullResponse;
-
-    fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
-        let mut records = Vec::new();
-        let mut bytes = 0;
-        while let Some(record) = self.next_record()? {
-            if bytes + record.len() > self.chunk_bytes && !records.is_empty() {
-                self.left = Some(record);
+) -> impl FnMut() -> anyhow::Result<Option<PullResponse>> {
+    // A record that did not fit into the last chunk.
+    let mut left: Option<Vec<u8>> = None;
+    move || {
+        let mut records: Vec<_> = left.take().into_iter().collect();
+        let mut bytes: usize = records.iter().map(Vec::len).sum();
+        while let Some(record) = reader.next(&store)? {
+            if bytes + record.len() > chunk_bytes && !records.is_empty() {
+                left = Some(record);
                 break;
             }
             bytes += record.len();
             records.push(record);
         }
-        let confirmed = if self.left.is_none() {
-            self.reader.take_confirmed()
+
+        let confirmed = if left.is_none() {
+            reader.take_confirmed()
         } else {
             Vec::new()
         };
         Ok(Some(PullResponse { records, confirmed }).filter(|it| *it != PullResponse::default()))
-    }
-}
-
-/// The charter versions that a peer fetches, one in each chunk.
-pub(super) struct CharterChunks {
-    store: Store,
-    reader: CharterReader,
-}
-
-impl CharterChunks {
-    pub(super) fn new(store: Store, from: u32) -> Self {
-        Self {
-            store,
-            reader: CharterReader::new(from),
-        }
-    }
-}
-
-impl Chunks for CharterChunks {
-    type Chunk = FetchChartersResponse;
-
-    fn next(&mut self) -> anyhow::Result<Option<FetchChartersResponse>> {
-        Ok(self.reader.next(&self.store)?.as_ref().map(Into::into))
     }
 }
 
@@ -172,21 +115,13 @@ mod tests {
     use super::*;
 
     /// This many chunks, each with one record of 100 KiB.
-    struct Many(usize);
-
-    impl Chunks for Many {
-        type Chunk = PullResponse;
-
-        fn next(&mut self) -> anyhow::Result<Option<PullResponse>> {
-            let Some(left) = self.0.checked_sub(1) else {
-                return Ok(None);
-            };
-            self.0 = left;
-            Ok(Some(PullResponse {
-                records: vec![vec![7; 100 * 1_024]],
-                confirmed: Vec::new(),
-            }))
-        }
+    fn many(count: usize) -> impl FnMut() -> anyhow::Result<Option<PullResponse>> {
+        let chunk = PullResponse {
+            records: vec![vec![7; 100 * 1_024]],
+            confirmed: Vec::new(),
+        };
+        let mut chunks = std::iter::repeat_n(chunk, count);
+        move || Ok(chunks.next())
     }
 
     /// The runtime has one thread: if anything blocked it, the second peer would get nothing.
@@ -198,13 +133,13 @@ mod tests {
         let unread: Vec<_> = (0..MAX_PULLS_A_MEMBER)
             .map(|_| {
                 stream_chunks(
-                    Many(1_000),
+                    many(1_000),
                     admission.admit_pull(mallory).expect("there is room"),
                 )
             })
             .collect();
         let acme = "acme".parse().expect("a member id");
-        let mut read = stream_chunks(Many(50), admission.admit_pull(acme).expect("there is room"));
+        let mut read = stream_chunks(many(50), admission.admit_pull(acme).expect("there is room"));
         for _ in 0..50 {
             read.next().await.expect("a chunk").expect("it is read");
         }
@@ -228,7 +163,7 @@ mod tests {
         let admission = Arc::new(Admission::default());
         let acme = "acme".parse().expect("a member id");
         let mut read = stream_chunks(
-            Many(100),
+            many(100),
             admission.admit_pull(acme).expect("there is room"),
         );
         for _ in 0..100 {

@@ -3,11 +3,14 @@
 
 use std::pin::Pin;
 
-use interlock_engine::replica::{Input, PullReader};
+use interlock_engine::replica::{CharterReader, Input, PullReader};
 use interlock_node_transport::connection::PeerIdentity;
-use interlock_record::MemberId;
+use interlock_record::{FeedId, MemberId};
 use interlock_types::claims::RequestedRange;
-use interlock_wire::peer::gossip_server::Gossip;
+use interlock_wire::peer::charter_offers_server::CharterOffersServer;
+use interlock_wire::peer::draft_offers_server::DraftOffersServer;
+use interlock_wire::peer::gossip_server::{Gossip, GossipServer};
+use interlock_wire::peer::peppers_server::PeppersServer;
 use interlock_wire::peer::{self, push_frame, reply_frame};
 use interlock_wire::peer_refusal;
 use prost::Message as _;
@@ -15,16 +18,21 @@ use tokio::sync::{mpsc, watch};
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
 use tokio_util::sync::CancellationToken;
+use tonic::service::Routes;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use super::admission::Rejected;
+use super::admission::{Permit, Rejected};
 use super::budget::refusal_cost;
 use super::dial::keep_callback;
 use super::inbound::InboundStream;
-use super::serve_pull::{CharterChunks, RecordChunks, stream_chunks};
+use super::offer_drafts::MAX_OFFER_BYTES;
+use super::serve_pull::{record_chunks, stream_chunks};
 use super::timeouts::HELLO_TIMEOUT;
 use super::verify_frames::{FrameRefused, frame_weight, verify_frame};
-use super::{MAX_FRAME_BYTES, PROTOCOL, PeerCapabilities, PeerContext};
+use super::{
+    MAX_CHARTER_MESSAGE_BYTES, MAX_FRAME_BYTES, MAX_MESSAGE_BYTES, PROTOCOL, PeerCapabilities,
+    PeerContext,
+};
 
 /// How many replies are queued for a peer.
 const MAX_WAITING_REPLIES: usize = 64;
@@ -34,13 +42,20 @@ pub struct PeerService {
     pub(super) context: PeerContext,
 }
 
-/// The service with gRPC around it.
-pub type PeerServer = peer::gossip_server::GossipServer<PeerService>;
-
 impl PeerService {
-    /// The service, for a tonic server.
-    pub fn server(context: PeerContext) -> PeerServer {
-        PeerServer::new(Self { context }).max_decoding_message_size(super::MAX_MESSAGE_BYTES)
+    /// All of them, each with its limit on the size of a message.
+    pub fn routes(context: &PeerContext) -> Routes {
+        let service = || Self {
+            context: context.clone(),
+        };
+        let gossip = GossipServer::new(service()).max_decoding_message_size(MAX_MESSAGE_BYTES);
+        let charters = CharterOffersServer::new(service())
+            .max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
+        let drafts = DraftOffersServer::new(service()).max_decoding_message_size(MAX_OFFER_BYTES);
+        Routes::new(gossip)
+            .add_service(charters)
+            .add_service(drafts)
+            .add_service(PeppersServer::new(service()))
     }
 }
 
@@ -129,11 +144,7 @@ impl Gossip for PeerService {
         &self,
         request: Request<peer::PullRequest>,
     ) -> Result<Response<Self::PullStream>, Status> {
-        let member = self.authorize(&request)?.member();
-        let admission = &self.context.links.admission;
-        let permit = admission
-            .admit_pull(member)
-            .map_err(|error| self.rejected(error))?;
+        let (FeedId { member, .. }, permit) = self.admit_pull(&request)?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
         let ranges = request
@@ -145,7 +156,7 @@ impl Gossip for PeerService {
         let limits = &self.context.limits;
         let reader = PullReader::new(ranges, limits)
             .map_err(|error| self.refuse(member, "TOO_MANY_RANGES", error))?;
-        let records = RecordChunks::new(self.context.store.clone(), reader, limits.frame_bytes);
+        let records = record_chunks(self.context.store.clone(), reader, limits.frame_bytes);
         Ok(Response::new(Box::pin(stream_chunks(records, permit))))
     }
 
@@ -158,21 +169,19 @@ impl Gossip for PeerService {
         if let Some(charters) = self.charters_for_retired(&request)? {
             return Ok(Response::new(Box::pin(charters)));
         }
-        let member = self.authorize(&request)?.member();
-        let admission = &self.context.links.admission;
-        let permit = admission
-            .admit_pull(member)
-            .map_err(|error| self.rejected(error))?;
+        let (FeedId { member, .. }, permit) = self.admit_pull(&request)?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
-        let charters = CharterChunks::new(self.context.store.clone(), request.from_version);
+        let store = self.context.store.clone();
+        let mut reader = CharterReader::new(request.from_version);
+        let charters = move || Ok(reader.next(&store)?.as_ref().map(Into::into));
         Ok(Response::new(Box::pin(stream_chunks(charters, permit))))
     }
 }
 
 impl PeerService {
     /// The caller, unless its feed is retired. The handshake does not check that.
-    pub(super) fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
+    fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
         let identity = *request.extensions().get::<PeerIdentity>().ok_or_else(|| {
             peer_refusal(
                 Code::Unauthenticated,
@@ -184,6 +193,13 @@ impl PeerService {
             return Ok(identity);
         }
         Err(self.refuse_retired())
+    }
+
+    /// The caller's feed, and its permit for any call other than a stream.
+    pub(super) fn admit_pull<T>(&self, request: &Request<T>) -> Result<(FeedId, Permit), Status> {
+        let feed = self.authorize(request)?.feed();
+        let permit = self.context.links.admission.admit_pull(feed.member);
+        Ok((feed, permit.map_err(|error| self.rejected(error))?))
     }
 
     pub(super) fn check_consortium(&self, member: MemberId, named: &[u8]) -> Result<(), Status> {
@@ -224,9 +240,7 @@ impl PeerService {
         reason: &'static str,
         detail: impl std::fmt::Display,
     ) -> Status {
-        self.context.links.count_refusal(reason);
-        let admission = &self.context.links.admission;
-        admission.charge_refusal(member, reason, refusal_cost(reason));
+        self.context.links.charge_refusal(member, reason);
         peer_refusal(Code::FailedPrecondition, reason, detail)
     }
 }
@@ -238,11 +252,7 @@ fn stream_error(context: &PeerContext, member: MemberId, status: Status) -> Stat
     if status.code() != Code::OutOfRange {
         return status;
     }
-    context.links.count_refusal(CODE);
-    context
-        .links
-        .admission
-        .charge_refusal(member, CODE, refusal_cost(CODE));
+    context.links.charge_refusal(member, CODE);
     peer_refusal(
         Code::OutOfRange,
         CODE,
@@ -273,10 +283,7 @@ async fn receive_frames(
     let status = loop {
         let next = async {
             // Frames that the peer sends while it has to wait stay in its own buffers.
-            admission
-                .wait_for_turn(member)
-                .await
-                .map_err(Status::from)?;
+            admission.wait_for_turn(member).await?;
             frames.next().await.transpose()
         };
         let frame = tokio::select! {

@@ -46,9 +46,7 @@ impl TransferTimeout {
 
     /// Extends the time for the whole transfer by what these bytes may take.
     pub(super) fn transferred(&mut self, bytes: usize) {
-        self.bytes = self
-            .bytes
-            .saturating_add(u64::try_from(bytes).unwrap_or(u64::MAX));
+        self.bytes = self.bytes.saturating_add(bytes as u64);
     }
 }
 

@@ -56,38 +56,40 @@ struct Extent {
     deadline: Option<Time>,
 }
 
-type Rule = fn(&Facts, &Charters, Time) -> Extent;
+/// All that a rule may look at.
+#[derive(Clone, Copy)]
+struct Inputs<'a> {
+    facts: &'a Facts,
+    charters: &'a Charters,
+    now: Time,
+}
+
+type Rule = fn(Inputs<'_>) -> Extent;
 
 /// Every condition, the most urgent first. Its code is also its `check` in `doctor`, and needs a sentence
 /// in the catalogue and a remedy in the troubleshooting guide.
 const RULES: [(&str, Rule); 21] = [
-    ("COUNTER", |facts, _, _| unusable_counter(facts)),
-    ("FAILING_CALLS", |facts, _, _| failing_calls(facts)),
-    ("NO_CUSTOMERS", |facts, _, _| no_customers(facts)),
-    ("BRAKE", |facts, _, _| brake(facts)),
-    ("MISSING_REPORTS", |facts, _, _| missing_reports(facts)),
-    ("REFUSED_REPORTS", |facts, _, _| refused_reports(facts)),
-    ("UNFINISHED_IMPORT", |facts, _, now| {
-        unfinished_imports(facts, now)
-    }),
-    ("UNCONFIRMED_LIST", |facts, _, _| unconfirmed_lists(facts)),
-    ("ABSENT_LOANS", |facts, _, _| absent_loans(facts)),
-    ("UNREPORTED_ARREARS", |facts, _, _| {
-        unreported_arrears(facts)
-    }),
-    ("COUNTER_BUDGET", |facts, _, _| budget(facts)),
-    ("STALE_LOANS", |facts, _, _| {
-        facts.reporting.stale_loans.into()
-    }),
-    ("UNSHARED_LOANS", |facts, _, _| unshared_loans(facts)),
-    ("HELD_RECORDS", |facts, _, _| held_flags(facts)),
-    ("COUNTER_GAPS", |facts, _, _| counter_gaps(facts)),
-    ("MEMBER_SILENT", |facts, _, _| silent_members(facts)),
-    ("NO_TRUSTEE", |facts, _, _| flags_without_trustee(facts)),
-    ("STACKING", |_, charters, now| stacking(charters, now)),
-    ("TOKEN", |facts, _, now| expiring_tokens(facts, now)),
-    ("API_CERTIFICATE", |facts, _, now| certificates(facts, now)),
-    ("BACKUP", |facts, _, now| no_backup(facts, now)),
+    ("COUNTER", unusable_counter),
+    ("FAILING_CALLS", failing_calls),
+    ("NO_CUSTOMERS", no_customers),
+    ("BRAKE", brake),
+    ("MISSING_REPORTS", missing_reports),
+    ("REFUSED_REPORTS", refused_reports),
+    ("UNFINISHED_IMPORT", unfinished_imports),
+    ("UNCONFIRMED_LIST", unconfirmed_lists),
+    ("ABSENT_LOANS", absent_loans),
+    ("UNREPORTED_ARREARS", unreported_arrears),
+    ("COUNTER_BUDGET", budget),
+    ("STALE_LOANS", stale_loans),
+    ("UNSHARED_LOANS", unshared_loans),
+    ("HELD_RECORDS", held_flags),
+    ("COUNTER_GAPS", counter_gaps),
+    ("MEMBER_SILENT", silent_members),
+    ("NO_TRUSTEE", flags_without_trustee),
+    ("STACKING", stacking),
+    ("TOKEN", expiring_tokens),
+    ("API_CERTIFICATE", certificates),
+    ("BACKUP", no_backup),
 ];
 
 /// The codes of all conditions.
@@ -98,7 +100,11 @@ pub fn codes() -> impl Iterator<Item = &'static str> {
 /// The conditions that hold at `now`, the most urgent first.
 pub fn conditions(facts: &Facts, charters: &Charters, now: Time) -> Vec<v1::UnprotectedCondition> {
     let holding = RULES.iter().filter_map(|(code, rule)| {
-        let extent = rule(facts, charters, now);
+        let extent = rule(Inputs {
+            facts,
+            charters,
+            now,
+        });
         (extent.count > 0).then(|| v1::UnprotectedCondition {
             code: (*code).to_owned(),
             count: extent.count,
@@ -171,13 +177,13 @@ fn usable_counter(facts: &Facts) -> Option<&v1::CounterStatus> {
     facts.counter.as_ref().filter(|it| it.problem.is_empty())
 }
 
-fn unusable_counter(facts: &Facts) -> Extent {
+fn unusable_counter(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let nodes = facts.nodes.iter().filter(|it| it.lacks_counter);
     Extent::of_cases(nodes.map(|it| time(it.counter_lost_at)))
 }
 
 /// Its count is the percentage that is used.
-fn budget(facts: &Facts) -> Extent {
+fn budget(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let percent = usable_counter(facts).map_or(0, |counter| {
         let used = counter.used.saturating_mul(100);
         used.checked_div(counter.budget).unwrap_or(100)
@@ -188,18 +194,18 @@ fn budget(facts: &Facts) -> Extent {
     percent.into()
 }
 
-fn counter_gaps(facts: &Facts) -> Extent {
+fn counter_gaps(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let has_gaps =
         usable_counter(facts).is_some_and(|it| it.own_entries_missing || it.entries_missing);
     u64::from(has_gaps).into()
 }
 
-fn failing_calls(facts: &Facts) -> Extent {
+fn failing_calls(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let callers = facts.nodes.iter().flat_map(|it| &it.failing_callers);
     Extent::of_tokens(callers.map(|(name, since)| (name, time(Some(*since)))))
 }
 
-fn no_customers(facts: &Facts) -> Extent {
+fn no_customers(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let is_followed = facts.nodes.iter().any(|it| it.customer_streams > 0);
     if !is_followed || facts.customers > 0 {
         return Extent::default();
@@ -207,11 +213,11 @@ fn no_customers(facts: &Facts) -> Extent {
     facts.reporting.open_loans.into()
 }
 
-fn brake(facts: &Facts) -> Extent {
+fn brake(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     Extent::new(facts.brake.waiting, time(facts.brake.engaged_at))
 }
 
-fn missing_reports(facts: &Facts) -> Extent {
+fn missing_reports(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let reporting = &facts.reporting;
     if !are_too_many_unreported(reporting) {
         return Extent::default();
@@ -220,7 +226,7 @@ fn missing_reports(facts: &Facts) -> Extent {
 }
 
 /// A later import of the same kind and list has made up for an open one.
-fn unfinished_imports(facts: &Facts, now: Time) -> Extent {
+fn unfinished_imports(Inputs { facts, now, .. }: Inputs<'_>) -> Extent {
     let mut finished = BTreeSet::new();
     let open = facts.imports.iter().filter(|import| {
         let source = (import.file.kind, &import.file.list);
@@ -234,18 +240,18 @@ fn unfinished_imports(facts: &Facts, now: Time) -> Extent {
     Extent::of_cases(listed.map(Some))
 }
 
-fn refused_reports(facts: &Facts) -> Extent {
+fn refused_reports(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     Extent::new(facts.refusals.count(), facts.refusals.since())
 }
 
-fn unconfirmed_lists(facts: &Facts) -> Extent {
+fn unconfirmed_lists(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let lists = facts.lists.iter().filter(|it| it.totals.unconfirmed > 0);
     let since = lists.clone().filter_map(|it| it.shrunk_at).min();
     let count = lists.map(|it| it.totals.unconfirmed).sum();
     Extent::new(count, since.and_then(Time::from_micros))
 }
 
-fn absent_loans(facts: &Facts) -> Extent {
+fn absent_loans(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     Extent {
         deadline: time(facts.reporting.first_absence_deadline),
         ..facts.reporting.absent_loans.into()
@@ -253,39 +259,43 @@ fn absent_loans(facts: &Facts) -> Extent {
 }
 
 /// A job that has stopped is one condition, and `missing_reports` is that.
-fn unreported_arrears(facts: &Facts) -> Extent {
+fn unreported_arrears(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     if are_too_many_unreported(&facts.reporting) {
         return Extent::default();
     }
     facts.reporting.unreported_flagged_loans.into()
 }
 
-fn unshared_loans(facts: &Facts) -> Extent {
+fn stale_loans(Inputs { facts, .. }: Inputs<'_>) -> Extent {
+    facts.reporting.stale_loans.into()
+}
+
+fn unshared_loans(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let sharing = facts.reporting.sharing.as_ref();
     sharing.map_or(0, |it| it.unshared_loans).into()
 }
 
-fn held_flags(facts: &Facts) -> Extent {
+fn held_flags(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let sharing = facts.reporting.sharing.iter();
     let flags = sharing.flat_map(|it| it.held_flags.values());
     flags.sum::<u64>().into()
 }
 
-fn silent_members(facts: &Facts) -> Extent {
+fn silent_members(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let members = facts.reporting.silent_members.iter();
     Extent::of_cases(members.map(|it| time(it.last_flag_at)))
 }
 
-fn flags_without_trustee(facts: &Facts) -> Extent {
+fn flags_without_trustee(Inputs { facts, .. }: Inputs<'_>) -> Extent {
     let flags = facts.reporting.flags_without_trustee.values();
     flags.sum::<u64>().into()
 }
 
-fn stacking(charters: &Charters, now: Time) -> Extent {
+fn stacking(Inputs { charters, now, .. }: Inputs<'_>) -> Extent {
     u64::from(stacking_gap(charters, now).is_some()).into()
 }
 
-fn expiring_tokens(facts: &Facts, now: Time) -> Extent {
+fn expiring_tokens(Inputs { facts, now, .. }: Inputs<'_>) -> Extent {
     let expiring = facts.tokens.iter().filter_map(|token| {
         let end = time(token.expires_at)?;
         // A token for a day is not listed for most of that day.
@@ -297,7 +307,7 @@ fn expiring_tokens(facts: &Facts, now: Time) -> Extent {
     Extent::of_tokens(expiring)
 }
 
-fn certificates(facts: &Facts, now: Time) -> Extent {
+fn certificates(Inputs { facts, now, .. }: Inputs<'_>) -> Extent {
     let ends = facts
         .nodes
         .iter()
@@ -307,7 +317,7 @@ fn certificates(facts: &Facts, now: Time) -> Extent {
     Extent::of_cases(expiring.map(|end| (end <= now).then_some(end)))
 }
 
-fn no_backup(facts: &Facts, now: Time) -> Extent {
+fn no_backup(Inputs { facts, now, .. }: Inputs<'_>) -> Extent {
     let due = facts.unsaved_since.map(|it| it.plus(BACKUP_WITHIN));
     Extent::of_cases(due.into_iter().filter(|it| *it < now).map(Some))
 }

@@ -2,23 +2,19 @@
 
 use interlock_engine::replica::{ClockState, ClockStatus};
 use interlock_wire::Diagnose as _;
-use tokio_util::sync::CancellationToken;
 
 use crate::sentences::sentence;
 use crate::writer::WriterHandle;
 
-/// Follows the verdict until the node shuts down.
-pub async fn watch_clock(writer: WriterHandle, shutdown: CancellationToken) {
+/// Follows the verdict until the writer ends.
+pub async fn watch_clock(writer: WriterHandle) {
     let mut fresh = writer.watch_freshness();
     let mut logged = Alarm::None;
-    let shutdown = shutdown.cancelled();
-    tokio::pin!(shutdown);
     loop {
         let clock = fresh.borrow_and_update().clock;
         log_once(&clock, &mut logged);
-        tokio::select! {
-            changed = fresh.changed() => if changed.is_err() { return },
-            () = &mut shutdown => return,
+        if fresh.changed().await.is_err() {
+            return;
         }
     }
 }

@@ -120,7 +120,7 @@ impl DiskWatch {
         let (sender, receiver) = watch::channel(space);
         Ok((
             Self(receiver),
-            look_forever(path.to_owned(), sender, shutdown.clone().cancelled_owned()),
+            look_forever(path.to_owned(), sender, shutdown.clone()),
         ))
     }
 
@@ -163,13 +163,12 @@ impl DiskWatch {
 async fn look_forever(
     path: PathBuf,
     sender: watch::Sender<DiskSpace>,
-    shutdown: impl Future<Output = ()>,
+    shutdown: CancellationToken,
 ) {
-    tokio::pin!(shutdown);
     loop {
         tokio::select! {
             () = tokio::time::sleep(CHECK_EVERY) => {}
-            () = &mut shutdown => return,
+            () = shutdown.cancelled() => return,
         }
         let path = path.clone();
         let before = sender.borrow().state;

@@ -16,13 +16,12 @@ use std::time::Duration;
 
 use interlock_engine::replica::ClockState;
 use interlock_node_transport::connection::Credentials;
-use interlock_node_transport::system::clock::Clock;
+use interlock_node_transport::system::clock::{Clock, duration};
 use interlock_record::{FeedId, Span};
 use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, DegradedReason};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
-use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
 use self::cluster::{ClusterNode, Health};
@@ -127,21 +126,17 @@ impl Readiness {
             links,
             charters,
         } = side;
-        let disk = disk.clone();
-        let peppers = peppers.clone();
-        let clock = clock.clone();
-        let published = watch::Sender::default();
         Arc::new(Self {
             feed,
             writer,
             charters,
-            peppers,
-            disk,
+            peppers: peppers.clone(),
+            disk: disk.clone(),
             links,
-            clock,
+            clock: clock.clone(),
             cluster,
             credentials: OnceLock::new(),
-            published,
+            published: watch::Sender::default(),
         })
     }
 
@@ -243,12 +238,12 @@ impl Readiness {
         self.published
             .send_modify(|verdict| verdict.is_draining = true);
         if let Some(delay) = delay {
-            tokio::time::sleep(Duration::from_micros(delay.micros().unsigned_abs())).await;
+            tokio::time::sleep(duration(delay)).await;
         }
     }
 
-    /// Publishes and logs each change of the verdict until the node shuts down.
-    pub async fn publish(self: Arc<Self>, shutdown: CancellationToken) {
+    /// Publishes and logs each change of the verdict until it is dropped.
+    pub async fn publish(self: Arc<Self>) {
         loop {
             let verdict = self.verdict();
             if self.published.borrow().reasons != verdict.reasons {
@@ -261,10 +256,7 @@ impl Readiness {
                 };
                 std::mem::replace(last, verdict) != *last
             });
-            tokio::select! {
-                () = tokio::time::sleep(PUBLISH_INTERVAL) => {}
-                () = shutdown.cancelled() => return,
-            }
+            tokio::time::sleep(PUBLISH_INTERVAL).await;
         }
     }
 }

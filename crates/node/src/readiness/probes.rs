@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use http_body_util::Full;
-use hyper::body::Bytes;
-use hyper::{Method, Response};
-use interlock_node_transport::metrics::{Probe, answer_probe};
+use interlock_node_transport::metrics::Probe;
 use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -39,16 +36,7 @@ pub const OPERATOR_SERVICES: [&str; 5] = [
 /// Returns the current verdict.
 pub type VerdictSource = Arc<dyn Fn() -> Verdict + Send + Sync>;
 
-/// Answers an HTTP request if it is a probe. Probes need no token.
-pub fn http(
-    method: &Method,
-    path: &str,
-    verdict: impl Fn() -> Verdict,
-) -> Option<Response<Full<Bytes>>> {
-    answer_probe(method, path, |path| of_node(path, verdict))
-}
-
-/// The probes that depend on a node's verdict.
+/// The probes that depend on a node's verdict. They need no token.
 pub fn of_node(path: &str, verdict: impl Fn() -> Verdict) -> Option<Probe> {
     match path {
         "/readyz" => {

@@ -104,8 +104,7 @@ impl SyncTracker {
                 is_isolated: seen.peers >= 2,
                 is_unconfirmed: true,
                 lacks_content,
-                unavailable_statements: 0,
-                checked_at: now,
+                ..SyncStatus::in_sync(now)
             },
             phase: Phase::AwaitingHeads { from: now },
             samples: VecDeque::new(),

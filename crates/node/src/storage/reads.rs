@@ -104,3 +104,9 @@ pub async fn read_store_in<T: Send + 'static>(
 pub fn shutting_down() -> Status {
     refusal(ErrorReason::ShuttingDown, WriterGone)
 }
+
+impl From<WriterGone> for Status {
+    fn from(_: WriterGone) -> Self {
+        shutting_down()
+    }
+}

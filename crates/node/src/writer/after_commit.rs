@@ -10,6 +10,7 @@ use tokio::sync::{oneshot, watch};
 
 use super::purge::PurgeHandle;
 use super::queue::ReportCaller;
+use super::view::Published;
 use super::{CharterResult, Freshness, Report};
 use crate::custody::unconfirmed::UnconfirmedMarker;
 use crate::peers::PeerEffects;
@@ -52,10 +53,7 @@ pub(super) enum Action {
 
 /// Runs effects. Nothing here waits: it runs on the thread that commits.
 pub(super) struct EffectRunner {
-    pub(super) journal: watch::Sender<u64>,
-    pub(super) freshness: watch::Sender<Freshness>,
-    pub(super) report: watch::Sender<Arc<Report>>,
-    pub(super) last_commit: watch::Sender<Arc<Changes>>,
+    pub(super) published: Published,
     pub(super) peers: PeerEffects,
     pub(super) destructions: Option<PurgeHandle>,
 }
@@ -67,7 +65,7 @@ impl EffectRunner {
         }
 
         // The previous step is freed after the replies.
-        let _previous = self.last_commit.send_replace(after.changes);
+        let _previous = self.published.last_commit.send_replace(after.changes);
         for action in after.actions {
             match action {
                 Action::ReplyToWrite(caller, result) => reply(caller, result),
@@ -83,9 +81,9 @@ impl EffectRunner {
         }
 
         publish(
-            &self.journal,
+            &self.published.journal,
             after.journal,
-            &self.freshness,
+            &self.published.freshness,
             after.freshness,
         );
         for caller in after.committed {
@@ -93,7 +91,7 @@ impl EffectRunner {
         }
         if let Some(report) = after.report {
             // Before the replies, so that a stream is never behind an earlier status call.
-            self.report.send_replace(report.clone());
+            self.published.report.send_replace(report.clone());
             for caller in after.report_callers {
                 reply(Some(caller), report.clone());
             }

@@ -74,7 +74,7 @@ impl Drop for Place {
 
 /// What a request with so many statements adds to the backlog.
 fn counted(statements: usize) -> u64 {
-    u64::try_from(statements.clamp(1, MAX_BATCH_STATEMENTS)).unwrap_or(u64::MAX)
+    statements.clamp(1, MAX_BATCH_STATEMENTS) as u64
 }
 
 fn micros(span: Duration) -> u64 {

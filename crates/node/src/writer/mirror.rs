@@ -6,17 +6,13 @@ use std::sync::Arc;
 use interlock_engine::replica::Input;
 use tokio::sync::{oneshot, watch};
 
-use super::backlog::Backlog;
 use super::handle::Command;
 use super::queue::{self, Queue};
-use super::{Freshness, Progress, Report, WriterHandle, WriterView};
+use super::view::Published;
+use super::{Freshness, Report, WriterHandle, WriterView};
 
 /// Publishes to the holders of the handle.
-pub struct Mirror {
-    journal: watch::Sender<u64>,
-    freshness: watch::Sender<Freshness>,
-    report: watch::Sender<Arc<Report>>,
-}
+pub struct Mirror(Published);
 
 /// Receives from the holders of the handle.
 pub struct MirrorQueue {
@@ -36,35 +32,26 @@ pub struct Delegated {
 pub fn mirror(fresh: Freshness, first: Report) -> (WriterHandle, Mirror, MirrorQueue) {
     let (sender, queue) =
         queue::channel(interlock_engine::replica::BatchLimits::DEFAULT.queued_commands);
-    let mirror = Mirror {
-        journal: watch::Sender::new(first.counters.journal),
-        freshness: watch::Sender::new(fresh),
-        report: watch::Sender::new(Arc::new(first)),
-    };
+    let published = Published::new(fresh, first);
     let handle = WriterHandle(WriterView {
-        queue: sender,
-        backlog: Arc::new(Backlog::new()),
-        progress: Progress::default(),
-        journal: mirror.journal.subscribe(),
-        freshness: mirror.freshness.subscribe(),
-        report: mirror.report.subscribe(),
-        last_commit: watch::channel(Arc::default()).1,
         is_mirror: true,
+        ..published.view(sender)
     });
     let queue = MirrorQueue {
         queue,
-        report: mirror.report.subscribe(),
+        report: published.report.subscribe(),
     };
-    (handle, mirror, queue)
+    (handle, Mirror(published), queue)
 }
 
 impl Mirror {
     /// Replaces the state that the handle shows.
     pub fn publish(&self, fresh: Freshness, report: Report) {
         let journal = report.counters.journal;
-        self.freshness.send_replace(fresh);
-        self.report.send_replace(Arc::new(report));
-        self.journal
+        self.0.freshness.send_replace(fresh);
+        self.0.report.send_replace(Arc::new(report));
+        self.0
+            .journal
             .send_if_modified(|last| std::mem::replace(last, journal) != journal);
     }
 }

@@ -24,14 +24,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_engine::ledger::{Changes, Column, timer_due};
+use interlock_engine::ledger::{Column, timer_due};
 use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse};
-use interlock_node_transport::system::clock::{Clock, random};
+use interlock_node_transport::system::clock::{Clock, duration, random};
 use interlock_node_transport::system::threads;
 use interlock_record::{Span, Time};
 use interlock_store::Store;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::charter_watch::CharterWatch;
@@ -57,6 +57,7 @@ use purge::PurgeHandle;
 pub use queue::MAX_BATCH_STATEMENTS;
 use queue::{Batch, Queue};
 pub use report::{Freshness, Report};
+use view::Published;
 pub use view::WriterView;
 
 /// How often the replica gets a tick.
@@ -69,7 +70,6 @@ const REPORT_EVERY: Duration = Duration::from_secs(1);
 pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) {
     let at = clock.now();
     let (sender, queue) = queue::channel(replica.limits().queued_commands);
-    let (journal_sender, journal) = watch::channel(replica.counters().journal);
     let time = replica.time(at);
     let sync = SyncTracker::new(Instant::now(), &report::observe(replica, clock, time));
     let sync = if replica.is_forced_start() {
@@ -78,31 +78,18 @@ pub fn channel(replica: &Replica, clock: &Clock) -> (WriterHandle, WriterQueue) 
         sync
     };
 
-    let (freshness_sender, freshness) = watch::channel(Freshness::of(replica, sync.status(), time));
-    let (report_sender, report) = watch::channel(Arc::new(Report::of(replica, None, at)));
-    let (last_commit_sender, last_commit) = watch::channel(Arc::default());
-    let backlog = Arc::new(Backlog::new());
-
-    let handle = WriterHandle(WriterView {
-        queue: sender,
-        backlog: backlog.clone(),
-        progress: Progress::default(),
-        journal,
-        freshness,
-        report,
-        last_commit,
-        is_mirror: false,
-    });
+    let published = Published::new(
+        Freshness::of(replica, sync.status(), time),
+        Report::of(replica, None, at),
+    );
+    let view = published.view(sender);
     let queue = WriterQueue {
         queue,
-        backlog,
-        journal: journal_sender,
-        freshness: freshness_sender,
-        report: report_sender,
-        last_commit: last_commit_sender,
+        backlog: view.backlog.clone(),
+        published,
         sync,
     };
-    (handle, queue)
+    (WriterHandle(view), queue)
 }
 
 /// What services need of a writer and its peers.
@@ -120,10 +107,7 @@ pub struct WriterSide {
 pub struct WriterQueue {
     queue: Queue,
     backlog: Arc<Backlog>,
-    journal: watch::Sender<u64>,
-    freshness: watch::Sender<Freshness>,
-    report: watch::Sender<Arc<Report>>,
-    last_commit: watch::Sender<Arc<Changes>>,
+    published: Published,
     sync: SyncTracker,
 }
 
@@ -167,18 +151,12 @@ pub fn spawn(
     let WriterQueue {
         queue,
         backlog,
-        journal,
-        freshness,
-        report,
-        last_commit,
+        published,
         sync,
     } = queue;
 
     let mut effects = EffectRunner {
-        journal,
-        freshness,
-        report,
-        last_commit,
+        published,
         peers,
         destructions,
     };
@@ -296,12 +274,8 @@ impl Writer {
         let Some(due) = self.due else {
             return self.next_tick;
         };
-        let micros = due
-            .since(self.replica.time(self.clock.now()))
-            .micros()
-            .unsigned_abs();
-        self.next_tick
-            .min(Instant::now() + Duration::from_micros(micros))
+        let wait = due.since(self.replica.time(self.clock.now()));
+        self.next_tick.min(Instant::now() + duration(wait))
     }
 
     fn add_to_batch(&mut self, command: Command, batch: &mut Batch) {

@@ -110,7 +110,12 @@ impl StoppedWriter {
             shutdown,
         };
         let parts = WriterParts {
-            peers: PeerEffects::new(links, writer, mpsc::channel(1).0, charters),
+            peers: PeerEffects {
+                links,
+                writer,
+                pulls: mpsc::channel(1).0,
+                charters,
+            },
             destructions: Some(PurgeHandle::default()),
             unconfirmed: None,
             seen_every: None,

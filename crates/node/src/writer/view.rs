@@ -34,6 +34,39 @@ pub struct WriterView {
     pub(super) is_mirror: bool,
 }
 
+/// The sending side of what a [`WriterView`] shows.
+pub(super) struct Published {
+    pub journal: watch::Sender<u64>,
+    pub freshness: watch::Sender<Freshness>,
+    pub report: watch::Sender<Arc<Report>>,
+    pub last_commit: watch::Sender<Arc<Changes>>,
+}
+
+impl Published {
+    pub(super) fn new(fresh: Freshness, first: Report) -> Self {
+        Self {
+            journal: watch::Sender::new(first.counters.journal),
+            freshness: watch::Sender::new(fresh),
+            report: watch::Sender::new(Arc::new(first)),
+            last_commit: watch::Sender::default(),
+        }
+    }
+
+    /// A view of this state, with a backlog of its own.
+    pub(super) fn view(&self, queue: QueueSender) -> WriterView {
+        WriterView {
+            queue,
+            backlog: Arc::new(Backlog::new()),
+            progress: Progress::default(),
+            journal: self.journal.subscribe(),
+            freshness: self.freshness.subscribe(),
+            report: self.report.subscribe(),
+            last_commit: self.last_commit.subscribe(),
+            is_mirror: false,
+        }
+    }
+}
+
 impl WriterView {
     /// The rows of the last step that was acknowledged. Reading them here is cheaper than from the store.
     pub fn last_commit(&self) -> Arc<Changes> {
@@ -61,13 +94,13 @@ impl WriterView {
     /// [`WriterGone`].
     pub async fn report(&self) -> Result<Arc<Report>, WriterGone> {
         let next = tokio::time::timeout(REPORT_PATIENCE, self.next_report()).await;
-        next.unwrap_or_else(|_| Ok(self.report.borrow().clone()))
+        next.unwrap_or_else(|_| Ok(self.last_report()))
     }
 
     /// The latest snapshot of the replica's state, without waiting; `None`: the writer has ended.
     pub fn latest_report(&self) -> Option<Arc<Report>> {
         self.report.has_changed().ok()?;
-        Some(self.report.borrow().clone())
+        Some(self.last_report())
     }
 
     /// Whether it only shows what the writer of a cluster's leader has committed.

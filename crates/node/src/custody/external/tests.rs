@@ -181,7 +181,10 @@ fn a_silent_signer_is_asked_twice_and_then_left_alone() {
     let dir = tempfile::tempdir().expect("a directory of our own");
     let path = dir.path().join("socket");
     let _listener = UnixListener::bind(&path).expect("it is ours");
-    let signer = ExternalSigner::new(SignerAddress::Socket(path), key().public());
+    let signer = ExternalSigner::new(
+        SignerClient::new(SignerAddress::Socket(path)),
+        key().public(),
+    );
     let start = Instant::now();
     let failed = sign(&signer).expect_err("nobody answers");
     assert!(failed.may_have_signed(), "{failed:?}");
@@ -288,7 +291,10 @@ fn a_signer_that_returns_with_another_key_gets_no_record() {
         assert!(line.ends_with("public"), "{line}");
         Some(well(line))
     });
-    let signer = ExternalSigner::new(way.clone(), SigningKey::from_seed([7; 32]).public());
+    let signer = ExternalSigner::new(
+        SignerClient::new(way.clone()),
+        SigningKey::from_seed([7; 32]).public(),
+    );
     signer.probe();
     assert!(matches!(sign(&signer), Err(SigningFailed::Unavailable(_))));
     assert!(

@@ -22,8 +22,8 @@ fn refusals_are_borne_up_to_the_burst() {
     assert_eq!(budget.state(START), AccountState::Open);
     let first = budget.charge_harm(ViolationKind::Refusals, 1, START);
     assert_eq!(first, Some(Penalty::Paused(FIRST_PAUSE)));
-    assert_eq!(budget.overdrawn_by(), Some(ViolationKind::Refusals));
-    assert_eq!(budget.pauses(), 1);
+    assert_eq!(budget.overdrawn_by, Some(ViolationKind::Refusals));
+    assert_eq!(budget.pauses, 1);
     // Each second gives back so much and no more.
     let mut budget = Budget::new(START);
     budget.charge_harm(ViolationKind::Refusals, REFUSALS_BURST, START);
@@ -50,7 +50,7 @@ fn stale_records_are_borne_up_to_the_burst_and_new_ones_pay_for_them() {
     assert_eq!(budget.charge_harm(ViolationKind::Stale, 7, START), None);
     let one = budget.charge_harm(ViolationKind::Stale, 1, START);
     assert_eq!(one, Some(Penalty::Paused(FIRST_PAUSE)));
-    assert_eq!(budget.overdrawn_by(), Some(ViolationKind::Stale));
+    assert_eq!(budget.overdrawn_by, Some(ViolationKind::Stale));
     // New records cannot fill the bucket beyond its burst.
     let mut budget = Budget::new(START);
     budget.credit_new(u64::MAX, START);
@@ -80,7 +80,7 @@ fn volume_is_paced_and_never_punished() {
     budget.charge_volume(u64::MAX, u64::MAX, START);
     assert_eq!(budget.next_frame_delay(START), Some(Duration::from_secs(5)));
     assert_eq!(budget.state(START), AccountState::Open);
-    assert_eq!((budget.pauses(), budget.shut_outs()), (0, 0));
+    assert_eq!((budget.pauses, budget.shut_outs), (0, 0));
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn pauses_double_up_to_the_longest_and_then_the_member_is_shut_out() {
     );
     assert_eq!(budget.state(now + SHUT_OUT), AccountState::Open);
     assert_eq!(
-        (budget.pauses(), budget.shut_outs()),
+        (budget.pauses, budget.shut_outs),
         (u64::from(MAX_PAUSES), 1)
     );
     // It begins anew, with what five minutes have filled.
@@ -176,7 +176,7 @@ fn a_catch_up_of_a_million_records_costs_nothing() {
         assert_eq!(budget.charge_harm(ViolationKind::Stale, 500, now), None);
         now += budget.next_frame_delay(now).expect("it is not shut out");
     }
-    assert_eq!(budget.pauses(), 0);
+    assert_eq!(budget.pauses, 0);
 }
 
 /// What an honest member does.
@@ -239,7 +239,7 @@ proptest! {
                     budget.charge_harm(ViolationKind::Stale, STREAM_COST, now);
                 }
             }
-            prop_assert_eq!(budget.pauses(), 0);
+            prop_assert_eq!(budget.pauses, 0);
         }
     }
 
@@ -267,14 +267,14 @@ proptest! {
         let mut now = START;
         // Ten bad frames a second.
         for cost in costs.iter().cycle().take(10_000) {
-            if budget.shut_outs() > 0 {
+            if budget.shut_outs > 0 {
                 break;
             }
             now += Duration::from_millis(100);
             now += budget.next_frame_delay(now).expect("it is not shut out");
             budget.charge_harm(ViolationKind::Refusals, *cost, now);
         }
-        prop_assert_eq!(budget.shut_outs(), 1);
+        prop_assert_eq!(budget.shut_outs, 1);
         prop_assert!(now < START + Duration::from_secs(60), "{now:?}");
     }
 }

@@ -204,7 +204,7 @@ impl LogFiles {
         let Some(keep) = self.keep else { return Ok(()) };
         let oldest = now.minus(keep);
         for day in days(&self.directory)? {
-            if begin_of(&day).is_some_and(|begin| begin.plus(DAY) <= oldest) {
+            if end_of(&day).is_some_and(|end| end <= oldest) {
                 std::fs::remove_file(path(&self.directory, &day))?;
                 tracing::info!(
                     day,

@@ -3,7 +3,7 @@
 //! can skip it.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
+use std::io::{self, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 
 use flate2::bufread::GzDecoder;
 use flate2::{Compression, GzBuilder};
@@ -55,13 +55,9 @@ pub(super) fn header(input: &mut BufReader<File>) -> io::Result<Option<MemberHea
     if bytes.len() < DATA.end || bytes[..4] != MAGIC || bytes[12..16] != SUBFIELD {
         return Ok(None);
     }
-    let number = |from: usize| {
-        let mut bytes_of = [0; 8];
-        bytes_of.copy_from_slice(&bytes[from..from + 8]);
-        i64::from_le_bytes(bytes_of)
-    };
+    let time = |from: usize| Time::from_micros(i64::from_le_bytes(*bytes[from..].first_chunk()?));
     let length = u32::from_le_bytes([bytes[16], bytes[17], bytes[18], bytes[19]]).into();
-    let times = Time::from_micros(number(20)).zip(Time::from_micros(number(28)));
+    let times = time(20).zip(time(28));
     Ok(times.map(|(first, last)| MemberHeader {
         length,
         first,
@@ -96,9 +92,4 @@ pub(super) fn whole_bytes(file: File) -> io::Result<u64> {
         whole = input.stream_position()?;
     }
     Ok(whole)
-}
-
-/// Whether nothing follows.
-pub(super) fn is_at_end(input: &mut BufReader<File>) -> io::Result<bool> {
-    Ok(input.fill_buf()?.is_empty())
 }

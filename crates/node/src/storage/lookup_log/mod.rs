@@ -8,10 +8,11 @@ mod read;
 mod write;
 
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::threads::spawn_thread;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::{ErrorReason, refusal_for_now};
@@ -246,7 +247,7 @@ impl LookupLog {
         let log = &self.0;
         let waiting = MAX_WAITING.saturating_sub(log.room.available_permits());
         LookupLogState {
-            waiting: u64::try_from(waiting).unwrap_or(u64::MAX),
+            waiting: waiting as u64,
             missing: log.missing.load(Ordering::Relaxed),
         }
     }
@@ -256,7 +257,7 @@ impl OpenLog {
     /// Counts look-ups that are not in the log, and warns of the first and of every ten thousandth.
     fn miss(&self, subjects: usize) {
         const WARN_EVERY: u64 = 10_000;
-        let subjects = u64::try_from(subjects).unwrap_or(u64::MAX);
+        let subjects = subjects as u64;
         let before = self.missing.fetch_add(subjects, Ordering::Relaxed);
         let missing = before.saturating_add(subjects);
         if before == 0 || before / WARN_EVERY != missing / WARN_EVERY {
@@ -286,11 +287,7 @@ impl PendingLookup {
         if log.queue.is_closed() {
             return log.miss(lookup.answers.len());
         }
-        let message = log
-            .batch
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .add(lookup);
+        let message = log.batch.lock().add(lookup);
         if let Some(message) = message {
             // If the queue is full, any of its messages makes the task take the batch.
             _ = log.queue.try_send(message);

@@ -9,7 +9,7 @@ use flate2::bufread::GzDecoder;
 use interlock_record::{SubjectTag, Time, hex};
 
 use super::files::{LogLine, begin_of, days, end_of, path};
-use super::members::{header, is_at_end};
+use super::members::header;
 
 /// How many lines are read at once, whether they are asked for or not.
 const LINES_AT_ONCE: usize = 4_000;
@@ -64,15 +64,13 @@ impl LogReader {
             .iter()
             .map(|subject| hex(subject.as_bytes()))
             .collect();
-        let place = Place::BetweenFiles;
-        let damaged = Vec::new();
         Ok(Self {
             query,
             subjects,
             directory,
             days,
-            place,
-            damaged,
+            place: Place::BetweenFiles,
+            damaged: Vec::new(),
         })
     }
 
@@ -124,7 +122,7 @@ impl LogReader {
 
     /// Goes into the next member, or past it if nothing in it is asked for.
     fn enter(&mut self, mut input: BufReader<File>) -> io::Result<()> {
-        if is_at_end(&mut input)? {
+        if input.fill_buf()?.is_empty() {
             self.days.pop_front();
             return Ok(());
         }

@@ -1,8 +1,9 @@
 //! The task that writes the log: a batch each second, or more often where there is much.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use interlock_node_transport::system::Mutex;
 use interlock_record::Measure;
 use interlock_wire::v1;
 use tokio::sync::mpsc::Receiver;
@@ -25,8 +26,7 @@ pub(super) async fn write_forever(
 ) {
     while let Some(first) = queue.recv().await {
         let flushed = wait_for_batch(first, &mut queue, &files).await;
-        let Batch { lookups, subjects } =
-            std::mem::take(&mut *batch.lock().unwrap_or_else(PoisonError::into_inner));
+        let Batch { lookups, subjects } = std::mem::take(&mut *batch.lock());
         let mut batches = Batches::new();
         for lookup in &lookups {
             add_lookup(&mut batches, lookup);

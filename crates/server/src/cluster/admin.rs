@@ -1,7 +1,6 @@
 //! Takes a stopped node into a cluster, and out of it.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
@@ -14,7 +13,6 @@ use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::custody::last_signed::LastSigned;
 use interlock_node::custody::unconfirmed::UnconfirmedMarker;
 use interlock_node::storage::destroyer::{Scope, destroy};
-use interlock_node_transport::connection::{Credentials, Tcp};
 use interlock_node_transport::system::clock::random;
 use interlock_record::{Time, hex};
 use interlock_store::Store;
@@ -25,7 +23,7 @@ use prost::Message as _;
 use super::discarded::{Backup, Discarded};
 use super::history::{History, Parting};
 use super::membership::require_unique_name;
-use super::siblings::{self, Siblings};
+use super::siblings::Siblings;
 use super::snapshot;
 use super::step::{Applied, ungroup};
 use super::view::MAX_IDLE;
@@ -80,7 +78,7 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
     let node = Node::from(materials);
     let config = node.cluster_config()?;
     let (_lock, last_signed) = node.lock()?;
-    let database = config.connect(node.config.secret_access())?;
+    let database = node.database()?;
 
     if let Some(head) = database.exists().await? {
         if !replace && let Some(reason) = &head.halted {
@@ -108,13 +106,10 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
         if let Some(keys) = Keys::load(&config.keys)? {
             // Whatever the old log still offers is kept.
             let _ = catch_up(&database, &store, &keys, &mut applied).await;
-            let database = &database;
-            let keys = &keys;
-            let store = &store;
             let history = History {
-                database,
-                keys,
-                store,
+                database: &database,
+                keys: &keys,
+                store: &store,
                 position: applied.position,
                 node: &config.name,
             };
@@ -252,9 +247,7 @@ pub async fn join(
 ) -> anyhow::Result<Joined> {
     let node = Node::from(materials);
     let (_lock, last_signed) = node.lock()?;
-    let database = node
-        .cluster_config()?
-        .connect(node.config.secret_access())?;
+    let database = node.database()?;
     if !replace {
         let store = Store::open(&node.config.data, random()?)?;
         ensure!(
@@ -263,8 +256,7 @@ pub async fn join(
             node.config.data.display()
         );
     }
-    let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
-    let siblings = Siblings::new(siblings::transport(&node, Tcp, credentials), node.feed);
+    let siblings = Siblings::over_tcp(&node)?;
     require_unique_name(node.cluster_config()?, &database, &siblings).await?;
     snapshot::receive(&node, &database, &siblings, &last_signed, backup).await
 }
@@ -290,7 +282,7 @@ pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Deta
     let (_lock, mut last_signed) = node.lock()?;
     let (mut store, mut last_commit, content_keys) = node.open_stores()?;
     let mut applied = Applied::read(&store)?.context("this node's store is in no cluster")?;
-    let database = config.connect(node.config.secret_access())?;
+    let database = node.database()?;
 
     let head = database.exists().await.ok().flatten();
     let head = head.filter(|head| head.position.cluster == applied.position.cluster);

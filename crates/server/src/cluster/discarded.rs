@@ -63,7 +63,7 @@ pub struct Discarded {
 }
 
 fn note_path(node: &Node) -> PathBuf {
-    super::beside_last_signed(node, "discarded")
+    node.config.last_signed.with_added_extension("discarded")
 }
 
 /// Keeps a store that is about to be replaced. Returns the backup, unless there is none or the store is

@@ -141,7 +141,7 @@ impl<N: Network> Candidate<N> {
             }
 
             // An idle leader logs no step that would show that the database takes writes again.
-            let is_led = matches!(*self.cluster.leader.borrow(), Leader::Remote { .. });
+            let is_led = self.cluster.remote_leader().is_some();
             if is_led && self.back_off.is_over() {
                 self.retry_refused_write().await;
             }
@@ -248,7 +248,7 @@ impl<N: Network> Candidate<N> {
     async fn follow(&mut self, observed: &mut Option<Observed>) -> anyhow::Result<bool> {
         let round = self.cluster.rounds.start();
         let started_at = Instant::now();
-        let position = self.copy.lock().position;
+        let position = self.copy.lock().applied.position;
         let fetched = match self
             .cluster
             .database

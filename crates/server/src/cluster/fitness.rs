@@ -14,7 +14,7 @@ use interlock_wire::v1::DegradedReason;
 use jiff::civil::date;
 use jiff::tz::TimeZone;
 
-use super::{Cluster, Leader};
+use super::Cluster;
 use crate::runtime::handles::NodeHandles;
 
 /// The result of the comparison.
@@ -118,10 +118,7 @@ pub(super) fn assess(cluster: &Cluster, handles: &NodeHandles) -> Fitness {
     let read = &handles.read;
     let charters = read.charters.now();
     let now = read.writer.time(read.clock.now());
-    let leader = match &*cluster.leader.borrow() {
-        Leader::Remote { name, .. } => Some(name.clone()),
-        Leader::Local(_) | Leader::None => None,
-    };
+    let leader = cluster.remote_leader().map(|(name, _)| name);
 
     let view = cluster.view();
     let siblings = view.running_siblings();

@@ -1,7 +1,7 @@
 //! This node's copy of the member's state. It applies steps and tells the API what has changed, in
 //! the same way whether this node or another one has taken them.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use interlock_cluster::Position;
 use interlock_engine::ledger::{Column, MetaKey, PURGES};
@@ -10,6 +10,7 @@ use interlock_node::access::Access;
 use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::storage::destroyer::PurgeHandle;
 use interlock_node::writer::{Mirror, Report};
+use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::clock::Clock;
 use interlock_rules::charter::Charters;
 use interlock_store::Store;
@@ -23,31 +24,18 @@ use super::state::{self, ClockOffset, MAX_CLOCK_OFFSET};
 use super::step::{Applied, ungroup};
 
 /// The copy, shared by the task that follows the log and the leader's commit thread.
-#[derive(Clone)]
-pub(super) struct SharedCopy(Arc<Mutex<LocalCopy>>);
-
-impl SharedCopy {
-    pub(super) fn new(copy: LocalCopy) -> Self {
-        Self(Arc::new(Mutex::new(copy)))
-    }
-
-    /// Blocks while a step is being applied.
-    pub(super) fn lock(&self) -> MutexGuard<'_, LocalCopy> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
+/// It is locked while a step is being applied.
+pub(super) type SharedCopy = Arc<Mutex<LocalCopy>>;
 
 pub(super) struct LocalCopy {
     pub cluster: Arc<Cluster>,
     pub store: Store,
-    pub position: Position,
+    pub applied: Applied,
     pub last_commit: LastCommitFile,
     pub mirror: Mirror,
     pub charters: watch::Sender<Arc<Charters>>,
     pub access: Access,
     pub destructions: PurgeHandle,
-    /// See [`Applied::needs_purge`].
-    pub needs_purge: bool,
     pub clock: Clock,
     /// The digest of this node's settings.
     pub settings: Vec<u8>,
@@ -72,12 +60,12 @@ impl LocalCopy {
     /// Applies steps in one commit, after which the copy is at `position`. Blocks.
     pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> anyhow::Result<()> {
         let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
-        Applied {
+        let applied = Applied {
             position,
-            needs_purge: self.needs_purge,
-        }
-        .commit(&self.store, &rows)?;
-        self.position = position;
+            ..self.applied
+        };
+        applied.commit(&self.store, &rows)?;
+        self.applied = applied;
         self.cluster.database.note_position(position);
         self.last_commit.follow(&self.store)?;
         for (column, key, _) in rows {
@@ -177,8 +165,8 @@ impl LocalCopy {
 
     /// Notes that the destroyer has finished a purge. Its first one covers what was in no queue. Blocks.
     pub(super) fn purged(&mut self) -> anyhow::Result<()> {
-        if std::mem::take(&mut self.needs_purge) {
-            self.apply(&[], self.position)?;
+        if std::mem::take(&mut self.applied.needs_purge) {
+            self.apply(&[], self.applied.position)?;
         }
         Ok(())
     }

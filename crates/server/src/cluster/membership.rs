@@ -16,6 +16,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
 
+use super::Cluster;
 use super::fitness::assess;
 use super::history::{History, holdings};
 use super::router::own_request;
@@ -23,7 +24,6 @@ use super::siblings::Siblings;
 use super::step::Applied;
 use super::view::MAX_LAG;
 use super::witnesses::{UNCONFIRMED, record_registration};
-use super::{Cluster, Leader};
 use crate::runtime::handles::NodeHandles;
 
 /// How often a node registers.
@@ -208,10 +208,7 @@ impl Membership {
     /// Probes the leader.
     async fn keep_probing(&self) {
         loop {
-            let leader = match &*self.cluster.leader.borrow() {
-                Leader::Remote { name, term } => Some((name.clone(), *term)),
-                Leader::Local(_) | Leader::None => None,
-            };
+            let leader = self.cluster.remote_leader();
 
             let began_at = Instant::now();
             let silent_term = match leader {
@@ -233,11 +230,10 @@ impl Membership {
 
     /// Whether a node answers at its registered address.
     async fn answers(&self, name: &str) -> bool {
-        let address = self.cluster.view().node(name).map(|it| it.address.clone());
-        let Some(address) = address else {
+        let Some(channel) = self.cluster.channel_to(name) else {
             return false;
         };
-        let mut client = SiblingClient::new(self.cluster.siblings.channel(&address));
+        let mut client = SiblingClient::new(channel);
         let status = client.get_status(v1::GetClusterStatusRequest {});
         let response = timeout(PROBE_TIMEOUT, status).await;
         matches!(response, Ok(Ok(status)) if status.get_ref().node == name)

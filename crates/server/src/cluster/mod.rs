@@ -31,11 +31,12 @@ mod witnesses;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::{Duration, Instant};
 
 pub use interlock_cluster::DatabaseChecks;
 use interlock_cluster::{Database, Keys, Roster};
+use interlock_node_transport::system::Mutex;
 use interlock_store::Store;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
@@ -135,13 +136,6 @@ impl Rounds {
     }
 }
 
-/// The file `last-signed.EXTENSION`.
-fn beside_last_signed(node: &Node, extension: &str) -> PathBuf {
-    let mut name = node.config.last_signed.as_os_str().to_owned();
-    name.push(format!(".{extension}"));
-    name.into()
-}
-
 impl Cluster {
     fn new(
         node: &Node,
@@ -152,7 +146,7 @@ impl Cluster {
         step: u64,
     ) -> anyhow::Result<Arc<Self>> {
         let config = node.cluster_config()?;
-        let registration = beside_last_signed(node, "registered");
+        let registration = node.config.last_signed.with_added_extension("registered");
         let mut view = View::new(&config.name, step);
         view.past = witnesses::Witnesses::load(&registration);
         Ok(Arc::new(Self {
@@ -186,11 +180,6 @@ impl Cluster {
 
     fn view_mut(&self) -> RwLockWriteGuard<'_, View> {
         self.view.write().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// The keys of the log, for a node that joins.
-    pub(crate) const fn keys(&self) -> &Keys {
-        &self.keys
     }
 
     /// Waits as a look-up does: see [`Self::catch_up`], unless `reads` is `local`.
@@ -249,10 +238,16 @@ impl Cluster {
 
     /// A channel to the leader, if another node leads.
     pub(crate) fn leader_channel(&self) -> Option<Channel> {
-        let Leader::Remote { name, .. } = self.leader.borrow().clone() else {
-            return None;
-        };
+        let (name, _) = self.remote_leader()?;
         self.channel_to(&name)
+    }
+
+    /// The leader's name and term, if another node leads.
+    fn remote_leader(&self) -> Option<(String, u64)> {
+        match &*self.leader.borrow() {
+            Leader::Remote { name, term } => Some((name.clone(), *term)),
+            Leader::Local(_) | Leader::None => None,
+        }
     }
 
     fn channel_to(&self, name: &str) -> Option<Channel> {
@@ -272,10 +267,7 @@ impl Cluster {
             let why = format!("{who} take over: see `interlock cluster status`");
             refusal(ErrorReason::NoSuccessor, why)
         })?;
-        *self
-            .successor
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner) = Some(successor);
+        *self.successor.lock() = Some(successor);
         self.handover.notify_one();
         Ok(())
     }
@@ -305,13 +297,6 @@ impl Cluster {
         waited
             .map(drop)
             .map_err(|_| no_leader("no other node has taken over yet"))
-    }
-
-    fn take_successor(&self) -> Option<String> {
-        self.successor
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .take()
     }
 }
 

@@ -14,6 +14,7 @@ use interlock_node::storage::destroyer::{PurgeHandle, Scope};
 use interlock_node::writer::meters::WriterMeters;
 use interlock_node::writer::{self, Report, WriterSide};
 use interlock_node_transport::connection::{Credentials, Network};
+use interlock_node_transport::system::Mutex;
 use interlock_rules::charter::Charters;
 use interlock_wire::sibling::LeaderState;
 use tokio::sync::watch;
@@ -32,7 +33,6 @@ use super::step::Applied;
 use super::view::MAX_LAG;
 use super::{Cluster, Leader, delegate, settings, snapshot};
 use crate::listeners;
-use crate::metrics;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
 use crate::runtime::startup::{Node, spawn_local_tasks};
@@ -61,7 +61,7 @@ pub(crate) async fn run<N: Network>(
     node.connect_counter(&network, &credentials);
     let transport = siblings::transport(&node, network.clone(), credentials.clone());
     let siblings = Siblings::new(transport.clone(), node.feed);
-    let database = config.connect(node.config.secret_access())?;
+    let database = node.database()?;
     require_unique_name(config, &database, &siblings).await?;
     let keys = prepare_store(&node, &database, &siblings, &last_signed).await?;
 
@@ -117,8 +117,8 @@ pub(crate) async fn run<N: Network>(
 
     let serve = async {
         settle(&cluster).await;
-        let source = metrics::Source::of(&handles, &meters, &node.config.data);
-        listeners::open_api(&node.config, &network, &handles, source, &mut listeners).await?;
+
+        listeners::open_api(&node.config, &network, &handles, &meters, &mut listeners).await?;
         tracing::info!(member = %node.feed.member, node = config.name, consortium = %node.consortium(), "ready");
         ready(&handles);
         handles
@@ -134,12 +134,14 @@ pub(crate) async fn run<N: Network>(
         () = membership.run() => (Ok(()), None),
     };
 
+    let store_checks = || {
+        timeout(
+            CHECKS_TIMEOUT,
+            handles.read.checks.flush(&handles.read.writer),
+        )
+    };
     // Once this node has resigned, there may be no leader to store them.
-    let _ = timeout(
-        CHECKS_TIMEOUT,
-        handles.read.checks.flush(&handles.read.writer),
-    )
-    .await;
+    let _ = store_checks().await;
     drop(standing);
     let mut leader = cluster.leader.subscribe();
     let _ = timeout(
@@ -152,11 +154,7 @@ pub(crate) async fn run<N: Network>(
     let deregister = timeout(RENEW_EVERY, membership.register(false));
     let _ = tokio::join!(close(listeners, "the listeners"), deregister);
     handles.read.lookup_log.flush().await;
-    let _ = timeout(
-        CHECKS_TIMEOUT,
-        handles.read.checks.flush(&handles.read.writer),
-    )
-    .await;
+    let _ = store_checks().await;
 
     drop(following);
     let ended = match failed {
@@ -301,13 +299,12 @@ fn open(
     let copy = LocalCopy {
         cluster: cluster.clone(),
         store,
-        position: applied.position,
+        applied,
         last_commit,
         mirror,
         charters,
         access: handles.access.clone(),
         destructions,
-        needs_purge: applied.needs_purge,
         clock: node.clock.clone(),
         settings: settings::digest(&node.config, &node.settings)?,
         state: None,
@@ -316,7 +313,7 @@ fn open(
         are_tokens_stale: false,
     };
     copy.load_tokens()?;
-    Ok((handles, cluster, SharedCopy::new(copy), queue))
+    Ok((handles, cluster, Arc::new(Mutex::new(copy)), queue))
 }
 
 /// Waits a moment, so that a restarted node's first answers are not degraded without need.

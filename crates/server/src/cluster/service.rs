@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use interlock_node::access::Caller;
 use interlock_node::readiness::cluster::ClusterNode as _;
-use interlock_node::storage::reads::shutting_down;
 use interlock_node_api::{ProtectionMonitor, ReadContext, Reply};
 use interlock_wire::sibling::sibling_server::Sibling;
 use interlock_wire::v1::cluster_client::ClusterClient;
@@ -92,7 +91,7 @@ impl Sibling for SiblingService {
         tracing::info!("another node copies the store");
         Ok(Response::new(snapshot::send(
             self.read.store.clone(),
-            self.cluster.keys(),
+            &self.cluster.keys,
         )))
     }
 
@@ -112,10 +111,7 @@ impl Sibling for SiblingService {
         }
         let input = submitted_input(call.into_inner());
         let input = input.ok_or_else(|| Status::invalid_argument("an unknown input"))?;
-        term.writer
-            .commit(input)
-            .await
-            .map_err(|_| shutting_down())?;
+        term.writer.commit(input).await?;
         Ok(Response::new(sibling::SubmitResponse {}))
     }
 

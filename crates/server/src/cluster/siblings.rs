@@ -1,35 +1,19 @@
 //! Connections between the nodes of a cluster. Both ends prove that they hold the same feed key.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
-use interlock_node_transport::connection::{Credentials, Network, Roster, Transport};
-use interlock_record::{ConsortiumId, FeedId, PublicKey};
+use interlock_node_transport::connection::{Credentials, Network, SingleKey, Tcp, Transport};
+use interlock_node_transport::system::Mutex;
+use interlock_record::FeedId;
 use tonic::transport::Channel;
 
 use crate::runtime::startup::Node;
 
-/// Admits this node's own key and no other. The charter has no say: other members can add a feed to
-/// it, and must not gain access to this member's customers that way.
-struct OwnKey {
-    consortium: ConsortiumId,
-    feed: FeedId,
-    key: PublicKey,
-}
-
-impl Roster for OwnKey {
-    fn consortium(&self) -> ConsortiumId {
-        self.consortium
-    }
-
-    fn key(&self, feed: FeedId) -> Option<PublicKey> {
-        (feed == self.feed).then_some(self.key)
-    }
-}
-
-/// The transport to and from the other nodes.
+/// The transport to and from the other nodes. It admits this node's own key and no other. The charter has no
+/// say: other members can add a feed to it, and must not gain access to this member's customers that way.
 pub(super) fn transport<N>(node: &Node, network: N, credentials: Arc<Credentials>) -> Transport<N> {
-    let own = OwnKey {
+    let own = SingleKey {
         consortium: node.consortium(),
         feed: node.feed,
         key: node.signer.public(),
@@ -57,8 +41,14 @@ impl Siblings {
         }
     }
 
+    /// For a node that is not running.
+    pub(super) fn over_tcp(node: &Node) -> anyhow::Result<Self> {
+        let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
+        Ok(Self::new(transport(node, Tcp, credentials), node.feed))
+    }
+
     pub(super) fn channel(&self, address: &str) -> Channel {
-        let mut channels = self.channels.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut channels = self.channels.lock();
         channels
             .entry(address.to_owned())
             .or_insert_with(|| (self.open)(address))
@@ -71,7 +61,7 @@ mod tests {
     use interlock_node_transport::connection::TransportKeys;
     use interlock_node_transport::connection::verify_certificate;
     use interlock_node_transport::system::clock::Clock;
-    use interlock_record::{Signer, SigningKey};
+    use interlock_record::{ConsortiumId, Signer, SigningKey};
     use interlock_trials::consortium::feed;
 
     use super::*;
@@ -80,7 +70,7 @@ mod tests {
     fn only_a_holder_of_the_same_feed_key_is_a_sibling() {
         let (consortium, clock) = (ConsortiumId([1; 32]), Clock::system());
         let key = |seed| Arc::new(SigningKey::from_seed([seed; 32]));
-        let own = OwnKey {
+        let own = SingleKey {
             consortium,
             feed: feed(0, 1),
             key: Signer::public(&*key(1)),

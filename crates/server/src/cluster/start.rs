@@ -1,18 +1,17 @@
 //! Starts a node whatever its state: it creates the cluster, joins it, or just runs.
 
 use std::pin::pin;
-use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
 use interlock_cluster::{Database, Error, Keys};
 use interlock_node::config::LoadedConfig;
 use interlock_node::custody::last_commit::LastCommitFile;
-use interlock_node_transport::connection::{Credentials, Tcp};
+use interlock_node_transport::connection::Tcp;
 use tokio::time::sleep;
 
 use super::admin::{adopt, complete, generate_keys, is_blank};
-use super::siblings::{self, Siblings};
+use super::siblings::Siblings;
 use super::snapshot::{self, NoSource};
 use super::step::Applied;
 use crate::runtime::handles::NodeHandles;
@@ -41,9 +40,7 @@ pub async fn start(
 ) -> anyhow::Result<()> {
     let node = Node::from(materials);
     let mut stop = pin!(stop);
-    let database = node
-        .cluster_config()?
-        .connect(node.config.secret_access())?;
+    let database = node.database()?;
 
     let mut logged = String::new();
     let mut new_keys = None;
@@ -114,8 +111,7 @@ async fn enter(
         // An incomplete copy.
         None => return Err(LostStore.into()),
         Some(_) if is_blank => {
-            let credentials = Arc::new(Credentials::new(node.transport_keys().fresh()?));
-            let siblings = Siblings::new(siblings::transport(node, Tcp, credentials), node.feed);
+            let siblings = Siblings::over_tcp(node)?;
             return snapshot::source(config, database, &siblings)
                 .await
                 .map(drop);

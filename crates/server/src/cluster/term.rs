@@ -7,11 +7,8 @@ use anyhow::Context as _;
 use interlock_cluster::Lease;
 use interlock_engine::ledger::MetaKey;
 use interlock_engine::replica::{SigningPrecondition, destruction_begun, head_of};
-use interlock_node::counter::monitor::compare_members;
-use interlock_node::counter::sync_with_counter;
 use interlock_node::custody::unconfirmed::UnconfirmedMarker;
 use interlock_node::readiness::Readiness;
-use interlock_node::writer::WriterHandle;
 use interlock_node_api::ReadState;
 use interlock_node_transport::connection::Network;
 use interlock_node_transport::system::threads::run_blocking;
@@ -31,7 +28,7 @@ use super::{fitness, state};
 use crate::listeners;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::{FirstSignature, close};
-use crate::runtime::startup::{Writing, start_of};
+use crate::runtime::startup::{Writing, spawn_counter_tasks, start_of};
 
 /// How long running calls may take when the leader hands over.
 const FINISH_CALLS: Duration = Duration::from_millis(300);
@@ -68,7 +65,6 @@ struct Running {
     readiness: Arc<Readiness>,
     /// The previous leader's degraded reasons.
     inherited: Vec<i32>,
-    writer: WriterHandle,
     writer_ended: oneshot::Receiver<anyhow::Result<()>>,
 }
 
@@ -199,11 +195,10 @@ impl<N: Network> Candidate<N> {
         let context = self
             .node
             .peer_context(&self.network, &self.credentials, &handles);
-        listeners::open_peers(&self.node.config, &context, &handles, tasks).await?;
+        listeners::open_peers(self.node.config.listen.as_deref(), &context, tasks).await?;
         self.copy.lock().load_tokens()?;
 
         let tokens = handles.access.tokens().clone();
-        let writer = handles.writer.clone();
         let has_tokens = handles.read.store.meta(MetaKey::Tokens)?.is_some();
         let settings = self.copy.lock().settings.clone();
         // The result of an earlier term is outdated.
@@ -221,8 +216,8 @@ impl<N: Network> Candidate<N> {
                 feed: self.node.feed,
                 readiness: readiness.clone(),
                 counter_monitor: handles.read.counter_context.monitor.clone(),
-                fresh: writer.freshness(),
-                report: writer.last_report(),
+                fresh: handles.writer.freshness(),
+                report: handles.writer.last_report(),
                 last: LeaderState {
                     term: number,
                     settings,
@@ -242,14 +237,7 @@ impl<N: Network> Candidate<N> {
 
         let parts = (None, None, self.meters.clone());
         let writer_ended = writing.spawn(&self.node, &context.1, disk, parts, tasks)?;
-        tasks.spawn(compare_members(
-            handles.read.counter_context.clone(),
-            handles.links.clone(),
-        ));
-        tasks.spawn(sync_with_counter(
-            handles.read.counter_context.clone(),
-            handles.writer.clone(),
-        ));
+        spawn_counter_tasks(&handles, tasks);
 
         let routes = handles.member_routes().routes().prepare();
         let term = Arc::new(Term {
@@ -261,7 +249,6 @@ impl<N: Network> Candidate<N> {
             term,
             readiness,
             inherited,
-            writer,
             writer_ended,
         })
     }
@@ -273,13 +260,12 @@ impl<N: Network> Candidate<N> {
             term,
             readiness,
             inherited,
-            writer,
             mut writer_ended,
         }: Running,
         keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
         shutdown: &CancellationToken,
     ) -> anyhow::Result<End> {
-        self.cluster.take_successor();
+        self.cluster.successor.lock().take();
         self.cluster
             .leader
             .send_replace(Leader::Local(term.clone()));
@@ -300,7 +286,7 @@ impl<N: Network> Candidate<N> {
             let _ = timeout(FINISH_CALLS, term.calls.write()).await;
         }
         shutdown.cancel();
-        writer.shutdown().await;
+        term.handles.writer.shutdown().await;
         let ended = match failed {
             Some(ended) => ended,
             None => writer_ended.await,
@@ -326,7 +312,7 @@ impl<N: Network> Candidate<N> {
     async fn next_handover(&self, readiness: &Readiness, inherited: &[i32]) -> Option<String> {
         let mut healthy_at = Instant::now();
         loop {
-            if let Some(successor) = self.cluster.take_successor() {
+            if let Some(successor) = self.cluster.successor.lock().take() {
                 return Some(successor);
             }
 

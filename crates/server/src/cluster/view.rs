@@ -22,6 +22,7 @@ pub(super) const MAX_IDLE: Duration = Duration::from_secs(3);
 /// How long a leader must go on writing while this node cannot reach it, before that counts as a fault.
 const UNREACHABLE_AFTER: Duration = Duration::from_secs(3);
 
+#[derive(Default)]
 pub(super) struct View {
     name: String,
     pub term: u64,
@@ -58,36 +59,17 @@ pub(super) struct View {
     /// Whether another node was current when this one last was not.
     pub has_current_sibling: bool,
     pub roster: Option<(Roster, Instant)>,
-    started_at: Instant,
+    started_at: Option<Instant>,
 }
 
 impl View {
     pub(super) fn new(name: &str, step: u64) -> Self {
         Self {
             name: name.to_owned(),
-            term: 0,
             applied_step: step,
             committed_step: step,
-            current_at: None,
-            lease_until: None,
-            leader_seen_at: None,
-            inherited: Vec::new(),
-            inherited_from: (0, None),
-            settings_differ: false,
-            comparison: MemberComparison::default(),
-            is_mistimed: false,
-            database_error: None,
-            write_error: None,
-            diverged: None,
-            halted: None,
-            holdings: None,
-            discarded: None,
-            fitness: Fitness::default(),
-            unreachable: None,
-            past: Witnesses::default(),
-            has_current_sibling: false,
-            roster: None,
-            started_at: Instant::now(),
+            started_at: Some(Instant::now()),
+            ..Self::default()
         }
     }
 
@@ -238,11 +220,9 @@ impl View {
 
     /// The status, without what names this node and the leader.
     pub(super) fn status(&self) -> v1::ClusterStatus {
-        let lag = self.current_at.unwrap_or(self.started_at).elapsed();
-        let lag = if self.holds_lease() {
-            Duration::ZERO
-        } else {
-            lag
+        let lag = match self.current_at.or(self.started_at) {
+            Some(at) if !self.holds_lease() => at.elapsed(),
+            _ => Duration::ZERO,
         };
 
         let roster_age = self

@@ -10,6 +10,7 @@ use interlock_node::readiness::probes;
 use interlock_node_transport::connection::{Connections, Network};
 use interlock_node_transport::system::open_files::OpenFiles;
 use interlock_node_transport::system::private_socket::{self, SocketFile};
+use interlock_node_transport::system::threads::until_shutdown;
 use interlock_wire::v1::cluster_server::ClusterServer;
 use tokio::net::UnixListener;
 use tokio::task::JoinSet;
@@ -97,8 +98,11 @@ async fn routes(handles: &NodeHandles, listeners: &mut JoinSet<()>) -> Routes {
         readiness.published.subscribe(),
         shutdown.clone(),
     ));
-    listeners.spawn(readiness.publish(shutdown.clone()));
-    listeners.spawn(watch_clock(handles.writer.clone(), shutdown));
+    listeners.spawn(until_shutdown(shutdown.clone(), readiness.publish()));
+    listeners.spawn(until_shutdown(
+        shutdown,
+        watch_clock(handles.writer.clone()),
+    ));
     let mut routes = handles.member_routes();
     routes
         .add_service(ClusterServer::new(ClusterService(handles.cluster.clone())))

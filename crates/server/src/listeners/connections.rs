@@ -8,13 +8,14 @@
 
 use std::collections::{HashMap, HashSet};
 use std::io;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use interlock_node::peers::Links;
 use interlock_node::readiness::probes::VerdictSource;
 use interlock_node_transport::connection::AcceptFailures;
+use interlock_node_transport::system::Mutex;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::Notify;
@@ -94,10 +95,7 @@ impl Connection {
         if self.running.load(Ordering::Relaxed) > 0 {
             return Duration::ZERO;
         }
-        self.idle_since
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .elapsed()
+        self.idle_since.lock().elapsed()
     }
 }
 
@@ -107,11 +105,7 @@ pub(super) struct RunningCall(Arc<Connection>);
 
 impl Drop for RunningCall {
     fn drop(&mut self) {
-        *self
-            .0
-            .idle_since
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner) = Instant::now();
+        *self.0.idle_since.lock() = Instant::now();
         self.0.running.fetch_sub(1, Ordering::Relaxed);
     }
 }
@@ -250,11 +244,9 @@ impl ApiListener {
         self.links.count_refusal("TOO_MANY_CONNECTIONS");
         if Instant::now() >= *next_log {
             *next_log = Instant::now() + LOG_INTERVAL;
-            let listener = self.name;
-            let most = self.most;
             tracing::warn!(
-                listener,
-                most,
+                listener = self.name,
+                most = self.most,
                 "refuses connections: none of those that are open is idle"
             );
         }

@@ -81,10 +81,8 @@ where
             if this.handshakes.len() >= this.max_handshakes {
                 return Poll::Pending;
             }
-            let stream = match ready!(Pin::new(&mut this.incoming).poll_next(cx)) {
-                Some(Ok(stream)) => stream,
-                Some(Err(error)) => return Poll::Ready(Some(Err(error))),
-                None => return Poll::Ready(None),
+            let Some(stream) = ready!(Pin::new(&mut this.incoming).poll_next(cx)?) else {
+                return Poll::Ready(None);
             };
             let handshake = this.acceptor.accept(stream);
             this.handshakes

@@ -8,16 +8,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use interlock_node::custody::peppers::Peppers;
 use interlock_node::peers::admission::MAX_CONNECTIONS_A_MEMBER;
 use interlock_node::peers::link_error::NotListening;
 use interlock_node::peers::retired::IncludingRetired;
-use interlock_node::peers::{Links, PeerContext, PeerService, PepperService};
+use interlock_node::peers::{Links, PeerContext, PeerService};
 use interlock_node::sentences::sentence;
 use interlock_node_transport::connection::{
     Network, PeerConnection, Refusals, RefusedConnection, Transport, with_limits,
 };
 use interlock_node_transport::system::open_files::OpenFiles;
+use interlock_node_transport::system::threads::until_shutdown;
 use interlock_wire::Diagnose as _;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -39,10 +39,9 @@ const MAX_WAITING_REFUSALS: usize = 256;
 ///
 /// # Errors
 /// When the address cannot be listened at.
-pub(super) async fn serve<N: Network>(
+pub(crate) async fn open<N: Network>(
     configured: Option<&str>,
-    transport: &Transport<N>,
-    (context, peppers): (&PeerContext, &Arc<Peppers>),
+    (transport, context): &(Transport<N>, PeerContext),
     listeners: &mut JoinSet<()>,
 ) -> anyhow::Result<String> {
     let charters = context.charters.now();
@@ -59,7 +58,6 @@ pub(super) async fn serve<N: Network>(
             ..transport.clone()
         },
         context: context.clone(),
-        peppers: peppers.clone(),
         open: Vec::new(),
         tasks: JoinSet::new(),
     };
@@ -89,7 +87,6 @@ pub(super) async fn serve<N: Network>(
 struct PeerListeners<N> {
     transport: Transport<N>,
     context: PeerContext,
-    peppers: Arc<Peppers>,
     open: Vec<PeerListener>,
     tasks: JoinSet<()>,
 }
@@ -172,33 +169,32 @@ impl<N: Network> PeerListeners<N> {
         let links = self.context.links.clone();
         let most = self.max_connections();
         let transport = self.transport.clone();
-        self.tasks.spawn(either(
-            self.context.shutdown.clone().cancelled_owned(),
-            async move {
-                let mut dialling = JoinSet::new();
-                loop {
-                    let (member, address) = links.callbacks.next_request().await;
-                    while dialling.try_join_next().is_some() {}
-                    let Some(permit) = links.admission.admit_connection(member, most) else {
-                        continue;
-                    };
+        let call_back = async move {
+            let mut dialling = JoinSet::new();
+            loop {
+                let (member, address) = links.callbacks.next_request().await;
+                while dialling.try_join_next().is_some() {}
+                let Some(permit) = links.admission.admit_connection(member, most) else {
+                    continue;
+                };
 
-                    let transport = transport.clone();
-                    let opened = opened.clone();
-                    dialling.spawn(async move {
-                        match transport.call_back(&address, member).await {
-                            Ok(mut connection) => {
-                                connection.hold_until_closed(permit);
-                                let _ = opened.send(Ok(connection)).await;
-                            }
-                            Err(error) => {
-                                tracing::debug!(peer = %member, %error, "a callback failed");
-                            }
+                let transport = transport.clone();
+                let opened = opened.clone();
+                dialling.spawn(async move {
+                    match transport.call_back(&address, member).await {
+                        Ok(mut connection) => {
+                            connection.hold_until_closed(permit);
+                            let _ = opened.send(Ok(connection)).await;
                         }
-                    });
-                }
-            },
-        ));
+                        Err(error) => {
+                            tracing::debug!(peer = %member, %error, "a callback failed");
+                        }
+                    }
+                });
+            }
+        };
+        self.tasks
+            .spawn(until_shutdown(self.context.shutdown.clone(), call_back));
     }
 
     fn spawn_server(
@@ -207,13 +203,7 @@ impl<N: Network> PeerListeners<N> {
         close: impl Future<Output = ()> + Send + 'static,
     ) {
         let server = with_limits(Server::builder())
-            .add_service(PeerService::server(self.context.clone()))
-            .add_service(PeerService::offers_server(self.context.clone()))
-            .add_service(PeerService::drafts_server(self.context.clone()))
-            .add_service(PepperService::server(
-                self.context.clone(),
-                self.peppers.clone(),
-            ))
+            .add_routes(PeerService::routes(&self.context))
             .serve_with_incoming_shutdown(incoming, close);
         self.tasks.spawn(async move {
             if let Err(error) = server.await {
@@ -226,8 +216,6 @@ impl<N: Network> PeerListeners<N> {
     async fn stay(mut self, configured: String) {
         let me = self.context.me;
         let mut charters = self.context.charters.clone();
-        let shutdown = self.context.shutdown.clone().cancelled_owned();
-        tokio::pin!(shutdown);
         loop {
             let named = charters.address_of(me);
             tokio::select! {
@@ -239,7 +227,7 @@ impl<N: Network> PeerListeners<N> {
                         "the charter has moved this node: it still listens on its configured address, but members now dial the charter's"
                     );
                 }
-                () = &mut shutdown => break,
+                () = self.context.shutdown.cancelled() => break,
             }
         }
         while self.tasks.join_next().await.is_some() {}
@@ -249,8 +237,6 @@ impl<N: Network> PeerListeners<N> {
     async fn follow_charter(mut self) {
         let me = self.context.me;
         let mut charters = self.context.charters.clone();
-        let shutdown = self.context.shutdown.clone().cancelled_owned();
-        tokio::pin!(shutdown);
         loop {
             let named = charters.address_of(me);
             let failed = match self.context.retired_address() {
@@ -268,7 +254,7 @@ impl<N: Network> PeerListeners<N> {
             tokio::select! {
                 () = charters.moved(me, &named) => {}
                 () = sleep_until(wake.unwrap_or_else(Instant::now)), if wake.is_some() => {}
-                () = &mut shutdown => break,
+                () = self.context.shutdown.cancelled() => break,
             }
         }
         while self.tasks.join_next().await.is_some() {}
@@ -317,18 +303,8 @@ impl<N: Network> PeerListeners<N> {
     }
 }
 
-async fn either(one: impl Future<Output = ()>, other: impl Future<Output = ()>) {
-    tokio::select! {
-        () = one => {}
-        () = other => {}
-    }
-}
-
 /// Counts and logs refused connections.
-async fn log_refusals(
-    links: std::sync::Arc<Links>,
-    mut refusals: mpsc::Receiver<RefusedConnection>,
-) {
+async fn log_refusals(links: Arc<Links>, mut refusals: mpsc::Receiver<RefusedConnection>) {
     while let Some(refused) = refusals.recv().await {
         let code = refused.code();
         links.count_refusal(code);

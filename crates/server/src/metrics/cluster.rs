@@ -24,16 +24,15 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         once((labels, 1)),
     );
 
-    to.gauge(
+    to.condition(
         "cluster_is_leader",
         "1 while this node leads",
-        status.is_leader.into(),
+        status.is_leader,
     );
-    let has_leader = !status.leader.is_empty();
-    to.gauge(
+    to.condition(
         "cluster_has_leader",
         "1 while this node knows of a leader",
-        has_leader.into(),
+        !status.leader.is_empty(),
     );
     // A node that has not read the term yet must not make the counter jump.
     if status.term > 0 {
@@ -44,32 +43,40 @@ pub(super) fn register(status: &ClusterStatus, to: &mut MetricsBuilder) {
         );
     }
 
-    let help = "The last step of the log that this node has applied";
-    to.gauge("cluster_applied_step", help, status.applied_step);
-    let help = "The last step of the log that this node has seen in the database";
-    to.gauge("cluster_committed_step", help, status.committed_step);
+    to.gauge(
+        "cluster_applied_step",
+        "The last step of the log that this node has applied",
+        status.applied_step,
+    );
+    to.gauge(
+        "cluster_committed_step",
+        "The last step of the log that this node has seen in the database",
+        status.committed_step,
+    );
     let lag = (Labels::new(), duration(status.lag).as_secs_f64());
     to.seconds(
         "cluster_lag",
         "Time since this node last had all committed steps",
         once(lag),
     );
-    let diverged = !status.diverged.is_empty();
-    to.gauge(
+    to.condition(
         "cluster_diverged",
         "1 while this node cannot follow the log",
-        diverged.into(),
+        !status.diverged.is_empty(),
     );
 
     let is_up = status.database_error.is_empty();
-    to.gauge(
+    to.condition(
         "cluster_database_up",
         "1 while this node can use the database",
-        is_up.into(),
+        is_up,
     );
     if let Some(is_synchronous) = status.synchronous_replication {
-        let help = "1 while the database has a synchronous standby; absent if unknown";
-        to.gauge("cluster_database_synchronous", help, is_synchronous.into());
+        to.condition(
+            "cluster_database_synchronous",
+            "1 while the database has a synchronous standby; absent if unknown",
+            is_synchronous,
+        );
     }
 
     let can_take_over = |node: &&ClusterNode| {

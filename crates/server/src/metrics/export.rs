@@ -1,6 +1,6 @@
 //! Collects the metrics and writes them in Prometheus' text format.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use interlock_node::access::CallDurations;
@@ -27,10 +27,8 @@ pub const MAX_DUE_COUNTED: usize = 10_000;
 
 /// Where the metrics come from.
 pub struct Source {
-    handles: NodeHandles,
-    meters: WriterMeters,
-    /// Where the store is.
-    data: PathBuf,
+    pub(crate) handles: NodeHandles,
+    pub(crate) meters: WriterMeters,
 }
 
 /// The values of one scrape, except the writer's durations.
@@ -53,15 +51,6 @@ struct Scrape {
 }
 
 impl Source {
-    /// The metrics of a node with these handles.
-    pub(crate) fn of(handles: &NodeHandles, meters: &WriterMeters, data: &Path) -> Self {
-        Self {
-            handles: handles.clone(),
-            meters: meters.clone(),
-            data: data.to_owned(),
-        }
-    }
-
     async fn leader(&self) -> anyhow::Result<Option<LeaderScrape>> {
         let Some(cluster) = &self.handles.cluster else {
             let report = self.handles.writer.report().await?;
@@ -94,12 +83,11 @@ impl Endpoint for Source {
         } = &self.handles.services;
         let cluster = &self.handles.cluster;
         let leader = self.leader().await?;
-        let data = self.data.clone();
         let protection = protection.clone();
         let store = read.store.clone();
         let (store_bytes, certificate_ends, last_backup) = run_blocking(move || {
             anyhow::Ok((
-                bytes_in(&data)?,
+                bytes_in(store.path())?,
                 protection.certificate_end(),
                 last_backup_at(&store)?,
             ))
@@ -157,17 +145,20 @@ impl Scrape {
             "Time to process a batch",
             meters.step.clone(),
         );
-        let help = "Time to commit a batch, including fsync";
-        registry.register("writer_commit_seconds", help, meters.commit.clone());
+        registry.register(
+            "writer_commit_seconds",
+            "Time to commit a batch, including fsync",
+            meters.commit.clone(),
+        );
         builder.text()
     }
 
     fn readiness(&self, to: &mut MetricsBuilder) {
         let reasons = &self.verdict.reasons;
-        to.gauge(
+        to.condition(
             "ready",
             "1 while the node's answers can be relied on",
-            reasons.is_empty().into(),
+            reasons.is_empty(),
         );
         let all = (1..)
             .map_while(|number| DegradedReason::try_from(number).ok())
@@ -198,8 +189,11 @@ impl Scrape {
             "Entries in the journal",
             counters.journal,
         );
-        let customers = self.report.customers.total();
-        to.gauge("customers", "Registered customers", customers);
+        to.gauge(
+            "customers",
+            "Registered customers",
+            self.report.customers.total(),
+        );
 
         let LookupLogState { waiting, missing } = self.lookup_log;
         to.gauge(
@@ -232,11 +226,10 @@ impl Scrape {
             self.disk.free,
         );
         to.gauge("disk_bytes", "Size of the store's disk", self.disk.total);
-        let is_full = u64::from(self.disk.state == DiskState::Full);
-        to.gauge(
+        to.condition(
             "disk_full",
             "1 while the disk is too full to accept records",
-            is_full,
+            self.disk.state == DiskState::Full,
         );
 
         let calls = self.calls.iter().map(|((method, token, code), count)| {
@@ -248,22 +241,25 @@ impl Scrape {
                 *count,
             )
         });
-        let help = "Completed API calls, by token name (empty if none) and gRPC code";
-        to.counters("api_calls", help, calls);
-        let help = "Time to answer an API call, without streams";
-        to.registry
-            .register("api_call_seconds", help, self.durations.0.clone());
+        to.counters(
+            "api_calls",
+            "Completed API calls, by token name (empty if none) and gRPC code",
+            calls,
+        );
+        to.registry.register(
+            "api_call_seconds",
+            "Time to answer an API call, without streams",
+            self.durations.0.clone(),
+        );
 
-        let help = "Earliest expiry in the API's certificate chain; absent without TLS";
         to.moment(
             "api_certificate_end_timestamp_seconds",
-            help,
+            "Earliest expiry in the API's certificate chain; absent without TLS",
             self.certificate_ends,
         );
-        let help = "Time of the last backup; 0 if none is known";
         to.moment(
             "last_backup_timestamp_seconds",
-            help,
+            "Time of the last backup; 0 if none is known",
             self.last_backup.or(Time::from_micros(0)),
         );
     }

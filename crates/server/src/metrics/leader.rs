@@ -50,10 +50,6 @@ fn expected_peers(report: &Report) -> impl Iterator<Item = &PeerView> {
     report.peers.iter().filter(|peer| !peer.has_left)
 }
 
-fn whole(number: usize) -> u64 {
-    u64::try_from(number).unwrap_or(u64::MAX)
-}
-
 /// Microseconds as Prometheus wants them.
 #[allow(clippy::cast_precision_loss)]
 fn seconds(micros: i64) -> f64 {
@@ -145,44 +141,63 @@ impl LeaderScrape {
 
         let quota = self.report.quota;
         if let Some(QuotaUse { flags, used, .. }) = quota {
-            let help = "Flags allowed per quota window; absent without a quota";
-            to.gauge("quota_flags", help, flags);
-            let help = "Flags raised in the quota window, including held flags";
-            to.gauge("quota_used_flags", help, used);
+            to.gauge(
+                "quota_flags",
+                "Flags allowed per quota window; absent without a quota",
+                flags,
+            );
+            to.gauge(
+                "quota_used_flags",
+                "Flags raised in the quota window, including held flags",
+                used,
+            );
         }
 
-        let help = "Known feed positions with two conflicting records";
-        to.counter("equivocations", help, counters.equivocations);
-        let help = "When the last of them became known; absent before the first";
+        to.counter(
+            "equivocations",
+            "Known feed positions with two conflicting records",
+            counters.equivocations,
+        );
         let last = counters.last_equivocation_at.and_then(Time::from_micros);
-        to.moment("last_equivocation_timestamp_seconds", help, last);
+        to.moment(
+            "last_equivocation_timestamp_seconds",
+            "When the last of them became known; absent before the first",
+            last,
+        );
         to.counter(
             "late_records",
             "Records that arrived late",
             counters.late_records,
         );
         to.counter("late_bursts", "Bursts of late flags", counters.late_bursts);
-        let alarms = whole(self.report.late_feeds.len());
         to.gauge(
             "late_alarms",
             "Feeds with an active alarm for late flags",
-            alarms,
+            self.report.late_feeds.len() as u64,
         );
 
-        let not_signing = u64::from(!self.can_sign);
-        to.gauge("not_signing", "1 while the node cannot sign", not_signing);
+        to.condition(
+            "not_signing",
+            "1 while the node cannot sign",
+            !self.can_sign,
+        );
         let clock = self.report.clock;
-        let wrong = u64::from(clock.state.is_wrong());
-        to.gauge(
+        to.condition(
             "clock_wrong",
             "1 while the node's clock is known to be wrong",
-            wrong,
+            clock.state.is_wrong(),
         );
-        let help = "1 while the clock awaits confirmation after a jump or downtime";
-        to.gauge("clock_unconfirmed", help, u64::from(clock.jump.is_some()));
+        to.condition(
+            "clock_unconfirmed",
+            "1 while the clock awaits confirmation after a jump or downtime",
+            clock.jump.is_some(),
+        );
         let ahead = clock.ahead.map(|ahead| (Labels::new(), seconds(ahead)));
-        let help = "How far the clock is ahead of the other groups' median; absent if unknown";
-        to.seconds("clock_offset", help, ahead.into_iter());
+        to.seconds(
+            "clock_offset",
+            "How far the clock is ahead of the other groups' median; absent if unknown",
+            ahead.into_iter(),
+        );
 
         let subjects = (0u32..)
             .zip(&self.report.subjects)
@@ -193,38 +208,51 @@ impl LeaderScrape {
                 ))
             });
         to.gauges("subjects", "Subjects at each announced measure", subjects);
-        let help = "People whose measure the brake is holding for approval";
-        to.gauge("brake_waiting", help, self.report.brake.waiting);
+        to.gauge(
+            "brake_waiting",
+            "People whose measure the brake is holding for approval",
+            self.report.brake.waiting,
+        );
 
-        let help = "Commands in the writer's queue, at most 8,192";
-        to.gauge("writer_waiting_commands", help, whole(self.queued));
-        let help = "Expected wait for a new write; writes are rejected above 5 seconds";
+        to.gauge(
+            "writer_waiting_commands",
+            "Commands in the writer's queue, at most 8,192",
+            self.queued as u64,
+        );
         let wait = (Labels::new(), self.expected_wait.as_secs_f64());
-        to.seconds("writer_wait", help, std::iter::once(wait));
-        let help = "Writes rejected because the node was overloaded";
-        to.counter("writer_refused_writes", help, self.refused_writes);
+        to.seconds(
+            "writer_wait",
+            "Expected wait for a new write; writes are rejected above 5 seconds",
+            std::iter::once(wait),
+        );
+        to.counter(
+            "writer_refused_writes",
+            "Writes rejected because the node was overloaded",
+            self.refused_writes,
+        );
         to.gauge(
             "timers_due",
             "Overdue timers, counted up to 10,000",
-            whole(self.timers_due),
+            self.timers_due as u64,
         );
         self.loss(to);
 
-        let outdated = u64::from(self.report.unreadable_charter.is_some());
-        to.gauge(
+        to.condition(
             "program_outdated",
             "1 while the charter needs a newer program",
-            outdated,
+            self.report.unreadable_charter.is_some(),
         );
 
-        let missing = self.report.missing_statements;
         to.gauge(
             "missing_statements",
             "Statements whose content is being fetched",
-            missing,
+            self.report.missing_statements,
         );
-        let help = "Missing statements whose content no reachable member has";
-        to.gauge("unavailable_statements", help, self.unavailable_statements);
+        to.gauge(
+            "unavailable_statements",
+            "Missing statements whose content no reachable member has",
+            self.unavailable_statements,
+        );
 
         let refusals = self.refusals.iter();
         let refusals =
@@ -238,42 +266,48 @@ impl LeaderScrape {
 
     fn charter(&self, to: &mut MetricsBuilder) {
         let charters = &self.charters;
-        let help = "Signed charter versions in a conflict that the members have not resolved";
         to.gauge(
             "charter_unresolved_versions",
-            help,
-            whole(charters.unresolved().len()),
+            "Signed charter versions in a conflict that the members have not resolved",
+            charters.unresolved().len() as u64,
         );
-        let help = "Signed charter versions that a conflict has displaced, resolved or not";
         let displaced = charters.known().count() - charters.chain().len();
-        to.gauge("charter_displaced_versions", help, whole(displaced));
-        let help = "Adopted charter versions that take effect in the future";
+        to.gauge(
+            "charter_displaced_versions",
+            "Signed charter versions that a conflict has displaced, resolved or not",
+            displaced as u64,
+        );
         to.gauge(
             "charter_pending_versions",
-            help,
-            whole(charters.pending(self.at).len()),
+            "Adopted charter versions that take effect in the future",
+            charters.pending(self.at).len() as u64,
         );
         to.gauge(
             "charter_drafts",
             "Known open charter drafts, plus members with an unreadable one",
-            whole(self.open_drafts),
+            self.open_drafts as u64,
         );
     }
 
     fn loss(&self, to: &mut MetricsBuilder) {
-        let lost = u64::from(self.report.loss.is_some());
-        to.gauge(
+        to.condition(
             "store_lost_commits",
             "1 while a loss of commits is unacknowledged",
-            lost,
+            self.report.loss.is_some(),
         );
         let Some(loss) = self.report.loss else { return };
-        let help = "Start of the period whose commits are lost; absent if none or unknown";
         let since = loss.since.and_then(Time::from_micros);
-        to.moment("store_loss_start_timestamp_seconds", help, since);
-        let help = "End of the period whose commits are lost; absent if none";
+        to.moment(
+            "store_loss_start_timestamp_seconds",
+            "Start of the period whose commits are lost; absent if none or unknown",
+            since,
+        );
         let until = Time::from_micros(loss.committed_at.unwrap_or(loss.found_at));
-        to.moment("store_loss_end_timestamp_seconds", help, until);
+        to.moment(
+            "store_loss_end_timestamp_seconds",
+            "End of the period whose commits are lost; absent if none",
+            until,
+        );
         let kinds = loss
             .kinds()
             .into_iter()
@@ -295,16 +329,31 @@ impl LeaderScrape {
             approvals,
             dispute_timeout,
         } = self.backlog;
-        let help = "People whose measure awaits approval, including braked ones, up to 10,000";
-        to.gauge("review_waiting", help, whole(waiting));
-        let help = "When the oldest pending approval was queued; absent if none";
-        to.moment("review_oldest_timestamp_seconds", help, oldest);
-        let help = "Requests that wait for a second person";
-        to.gauge("approvals_pending", help, whole(approvals));
-        let help = "When the first unapproved dispute takes effect by itself; absent if none";
-        to.moment("approval_timeout_timestamp_seconds", help, dispute_timeout);
-        let help = "Disputes that this member must answer, without moot ones, counted up to 10,000";
-        to.gauge("disputes_to_answer", help, whole(disputes));
+        to.gauge(
+            "review_waiting",
+            "People whose measure awaits approval, including braked ones, up to 10,000",
+            waiting as u64,
+        );
+        to.moment(
+            "review_oldest_timestamp_seconds",
+            "When the oldest pending approval was queued; absent if none",
+            oldest,
+        );
+        to.gauge(
+            "approvals_pending",
+            "Requests that wait for a second person",
+            approvals as u64,
+        );
+        to.moment(
+            "approval_timeout_timestamp_seconds",
+            "When the first unapproved dispute takes effect by itself; absent if none",
+            dispute_timeout,
+        );
+        to.gauge(
+            "disputes_to_answer",
+            "Disputes that this member must answer, without moot ones, counted up to 10,000",
+            disputes as u64,
+        );
         to.moment(
             "dispute_deadline_timestamp_seconds",
             "Earliest deadline for answering a dispute; absent if none",
@@ -316,12 +365,18 @@ impl LeaderScrape {
         let Some(status) = &self.reporting else {
             return;
         };
-        let help = "Unpaid loans that need a new report, up to 100,000; absent until first counted";
-        to.gauge("stale_loans", help, status.stale_loans);
+        to.gauge(
+            "stale_loans",
+            "Unpaid loans that need a new report, up to 100,000; absent until first counted",
+            status.stale_loans,
+        );
         let silent = status.silent_members.iter();
         let flags = silent.map(|it| (vec![("peer", it.member.clone())], it.unpaid_flags));
-        let help = "Unpaid OVERDUE flags of a member that has stopped reporting; otherwise absent";
-        to.gauges("peer_unreported_flags", help, flags);
+        to.gauges(
+            "peer_unreported_flags",
+            "Unpaid OVERDUE flags of a member that has stopped reporting; otherwise absent",
+            flags,
+        );
     }
 
     fn protection(&self, to: &mut MetricsBuilder) {
@@ -330,23 +385,32 @@ impl LeaderScrape {
             let labels = vec![("condition", code.to_owned())];
             (labels, found.map_or(0, |it| it.count))
         });
-        let help = "The count of a condition that leaves the lender unprotected; 0 unless it holds";
-        to.gauges("unprotected", help, counts);
+        to.gauges(
+            "unprotected",
+            "The count of a condition that leaves the lender unprotected; 0 unless it holds",
+            counts,
+        );
 
         let ends = self.tokens.iter().filter_map(|token| {
             let labels = vec![("token", token.name.clone())];
             Some((labels, u64::try_from(token.expires_at?.seconds).ok()?))
         });
-        let help = "When the token expires; absent if it does not";
-        to.gauges("token_end_timestamp_seconds", help, ends);
+        to.gauges(
+            "token_end_timestamp_seconds",
+            "When the token expires; absent if it does not",
+            ends,
+        );
     }
 
     fn peers(&self, to: &mut MetricsBuilder) {
         let peers = || expected_peers(&self.report);
         let clocks = self.report.clocks.iter();
         let offsets = clocks.map(|(member, sample)| (peer(*member), seconds(-sample.ahead)));
-        let help = "How far the peer's clock is ahead of this node's";
-        to.seconds("peer_clock_offset", help, offsets);
+        to.seconds(
+            "peer_clock_offset",
+            "How far the peer's clock is ahead of this node's",
+            offsets,
+        );
 
         let reached = peers().map(|view| (peer(view.member), u64::from(view.dialled)));
         to.gauges(
@@ -371,7 +435,7 @@ impl LeaderScrape {
         let waiting = peers().map(|view| {
             (
                 peer(view.member),
-                waits(view.member).map_or(0, |(_, frames)| whole(*frames)),
+                waits(view.member).map_or(0, |(_, frames)| *frames as u64),
             )
         });
         to.gauges(
@@ -383,8 +447,11 @@ impl LeaderScrape {
 
     fn absent_members(&self, to: &mut MetricsBuilder) {
         let absence = &self.absence;
-        let help = "Other members without a connection in either direction";
-        to.gauge("absent_members", help, whole(absence.members.len()));
+        to.gauge(
+            "absent_members",
+            "Other members without a connection in either direction",
+            absence.members.len() as u64,
+        );
         let kinds = [
             ("ERASURES", absence.blocks_erasures),
             (
@@ -395,11 +462,16 @@ impl LeaderScrape {
         ];
         let blocked = kinds
             .map(|(kind, is_blocked)| (vec![("kind", kind.to_owned())], u64::from(is_blocked)));
-        let help =
-            "1 while too few groups are connected for ERASURES, SIGNING_AFTER_RESTART or VOTES";
-        to.gauges("absence_blocks", help, blocked.into_iter());
-        let help = "Statements that a member has asked to erase and that are not destroyed yet";
-        to.gauge("pending_erasures", help, absence.pending_erasures);
+        to.gauges(
+            "absence_blocks",
+            "1 while too few groups are connected for ERASURES, SIGNING_AFTER_RESTART or VOTES",
+            blocked.into_iter(),
+        );
+        to.gauge(
+            "pending_erasures",
+            "Statements that a member has asked to erase and that are not destroyed yet",
+            absence.pending_erasures,
+        );
     }
 
     fn budgets(&self, to: &mut MetricsBuilder) {
@@ -419,8 +491,11 @@ impl LeaderScrape {
                 (peer_and(*member, "standing", standing), is)
             })
         });
-        let help = "1 for the peer's state: OPEN, PAUSED or SHUT (banned)";
-        to.gauges("peer_standing", help, standing);
+        to.gauges(
+            "peer_standing",
+            "1 for the peer's state: OPEN, PAUSED or SHUT (banned)",
+            standing,
+        );
     }
 
     fn withholding(&self, to: &mut MetricsBuilder) {
@@ -432,14 +507,23 @@ impl LeaderScrape {
             lag,
         );
         let lag = views().map(|view| (peer(view.member), lag_seconds(view, self.at)));
-        let help = "How long the oldest record has gone unreported by the peer";
-        to.gauges("peer_lag_seconds", help, lag);
+        to.gauges(
+            "peer_lag_seconds",
+            "How long the oldest record has gone unreported by the peer",
+            lag,
+        );
         let undelivered = views().map(|view| (peer(view.member), view.undelivered));
-        let help = "Pulls that returned none of the records the peer advertised";
-        to.counters("peer_undelivered_pulls", help, undelivered);
-        let hidden = views().map(|view| (peer(view.member), whole(view.hidden.len())));
-        let help = "Feeds that two other members report and the peer never has";
-        to.gauges("peer_hidden_feeds", help, hidden);
+        to.counters(
+            "peer_undelivered_pulls",
+            "Pulls that returned none of the records the peer advertised",
+            undelivered,
+        );
+        let hidden = views().map(|view| (peer(view.member), view.hidden.len() as u64));
+        to.gauges(
+            "peer_hidden_feeds",
+            "Feeds that two other members report and the peer never has",
+            hidden,
+        );
         let signs = views().flat_map(|view| {
             WithholdingSign::ALL.map(|sign| {
                 let is = u64::from(view.signs.contains(&sign));

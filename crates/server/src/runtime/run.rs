@@ -6,22 +6,17 @@ use std::time::Duration;
 use anyhow::Context as _;
 use interlock_engine::replica::has_unqueued_destruction;
 use interlock_node::config::LoadedConfig;
-use interlock_node::counter::monitor::compare_members;
-use interlock_node::counter::sync_with_counter;
 use interlock_node::custody::monitor_signer;
 use interlock_node::storage::destroyer::{PurgeHandle, Scope};
-use interlock_node::writer::WriterHandle;
 use interlock_node::writer::commit::StoreDisk;
 use interlock_node::writer::meters::WriterMeters;
-use interlock_node_api::ReadContext;
 use interlock_node_transport::connection::Network;
-use tokio::sync::oneshot;
+use interlock_node_transport::system::threads::until_shutdown;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
-use crate::metrics;
 use crate::runtime::handles::NodeHandles;
-use crate::runtime::startup::{Node, Writing, spawn_local_tasks, start_of};
+use crate::runtime::startup::{Node, Writing, spawn_counter_tasks, spawn_local_tasks, start_of};
 use crate::{cluster, listeners};
 
 /// How long running calls may take when the node shuts down.
@@ -73,105 +68,58 @@ pub async fn run(
 
     let meters = WriterMeters::default();
     let context = node.peer_context(&network, &credentials, &handles);
-    let source = metrics::Source::of(&handles, &meters, &config.data);
-    listeners::open_api(config, &network, &handles, source, &mut listeners).await?;
-    let listen = listeners::open_peers(config, &context, &handles, &mut listeners).await?;
+
+    listeners::open_api(config, &network, &handles, &meters, &mut listeners).await?;
+    let listen = listeners::open_peers(config.listen.as_deref(), &context, &mut listeners).await?;
     spawn_local_tasks(&handles, destructions.clone(), &last_commit, &mut peers)?;
-    let writer = handles.writer.clone();
     let disk = StoreDisk {
         store,
         last_signed: last_signed.signed_by(node.signer.clone()),
         last_commit,
         meters: meters.clone(),
-        progress: writer.progress().clone(),
+        progress: handles.writer.progress().clone(),
         shutdown: shutdown.clone(),
     };
     let parts = (Some(destructions), unconfirmed, meters);
-    let writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
+    let mut writer_ended = writing.spawn(&node, &context.1, disk, parts, &mut peers)?;
     if let Some(signer) = node.external_signer.clone() {
         let keys = node.transport_keys();
-        peers.spawn(monitor_signer(
-            signer,
-            keys,
-            credentials.clone(),
+        peers.spawn(until_shutdown(
             shutdown.clone(),
+            monitor_signer(signer, keys, credentials.clone()),
         ));
     }
     peers.spawn(
         node.transport_keys()
             .keep_valid(credentials, shutdown.clone()),
     );
-    peers.spawn(compare_members(
-        handles.read.counter_context.clone(),
-        handles.links.clone(),
-    ));
-    peers.spawn(sync_with_counter(
-        handles.read.counter_context.clone(),
-        handles.writer.clone(),
-    ));
+    spawn_counter_tasks(&handles, &mut peers);
     tracing::info!(member = %node.feed.member, listen, consortium = %node.consortium(), "ready");
     ready(&handles);
 
     let stop = handles.read.readiness.drain_after(stop, config.api.drain);
-    let tasks = Tasks {
-        listeners,
-        read: handles.read.clone(),
-        peers,
-        writer,
-        writer_ended,
+    // The writer ends by itself only when the disk fails; nothing can go on then.
+    let failed = tokio::select! {
+        () = stop => None,
+        ended = &mut writer_ended => Some(ended),
     };
-    let ended = tasks.run_until(stop, &shutdown).await;
+
+    // In this order: listeners, peers, writer; the store closes with its last holder.
+    shutdown.cancel();
+    close(listeners, "the listeners").await;
+    handles.read.lookup_log.flush().await;
+    handles.read.checks.flush(&handles.read.writer).await;
+    close(peers, "the tasks for peers").await;
+    handles.writer.shutdown().await;
+    let ended = match failed {
+        Some(ended) => ended,
+        None => writer_ended.await,
+    };
     // Aborting the destroyer does not end its thread, for which the process would wait.
     handles.read.store.cancel_purges(&handles.content_keys);
     ended
-}
-
-/// What runs as long as the node does.
-struct Tasks {
-    listeners: JoinSet<()>,
-    read: ReadContext,
-    peers: JoinSet<()>,
-    writer: WriterHandle,
-    writer_ended: oneshot::Receiver<anyhow::Result<()>>,
-}
-
-impl Tasks {
-    /// Waits until `stop` is done, and ends all of them.
-    async fn run_until(
-        self,
-        stop: impl Future<Output = ()>,
-        shutdown: &CancellationToken,
-    ) -> anyhow::Result<()> {
-        let Self {
-            listeners,
-            read,
-            peers,
-            writer,
-            mut writer_ended,
-        } = self;
-
-        // The writer ends by itself only when the disk fails; nothing can go on then.
-        let failed = tokio::select! {
-            () = stop => None,
-            ended = &mut writer_ended => Some(ended),
-        };
-
-        // In this order: listeners, peers, writer; the store closes with its last holder.
-        shutdown.cancel();
-        close(listeners, "the listeners").await;
-        read.lookup_log.flush().await;
-        read.checks.flush(&read.writer).await;
-        close(peers, "the tasks for peers").await;
-        writer.shutdown().await;
-
-        let ended = match failed {
-            Some(ended) => ended,
-            None => writer_ended.await,
-        };
-        ended
-            .context("the writer panicked")?
-            .context("the writer failed")
-    }
+        .context("the writer panicked")?
+        .context("the writer failed")
 }
 
 /// Waits for tasks to end, and aborts those that take too long, for example because a client hangs.

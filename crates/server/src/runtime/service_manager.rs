@@ -50,7 +50,7 @@ pub fn report(handles: &NodeHandles) -> impl Future<Output = ()> + Send + use<> 
 
 /// Tells the service manager that a process other than a node is ready.
 pub async fn ready() {
-    tell(vec![Message::Ready]).await;
+    tell(&[NotifyState::Ready]).await;
 }
 
 /// As [`ready`], and then reports `status` and feeds the watchdog until it is dropped.
@@ -61,22 +61,13 @@ pub async fn report_status(status: impl Fn() -> String) {
     while std::env::var_os(SOCKET).is_some() {
         looks.tick().await;
         let status = status().replace(char::is_control, " ");
-        tell(vec![Message::Status(status), Message::KeepAlive]).await;
+        tell(&[NotifyState::Status(&status), NotifyState::Watchdog]).await;
     }
 }
 
 /// Tells the service manager that the node stops.
 pub async fn stopping() {
-    tell(vec![Message::Stopping, Message::Status("stops".to_owned())]).await;
-}
-
-/// What the service manager can be told.
-#[derive(Debug)]
-enum Message {
-    Ready,
-    Status(String),
-    KeepAlive,
-    Stopping,
+    tell(&[NotifyState::Stopping, NotifyState::Status("stops")]).await;
 }
 
 async fn report_on(
@@ -96,7 +87,7 @@ async fn report_on(
         .map_or(LOOK_EVERY, |watchdog| watchdog.every.min(LOOK_EVERY));
     let mut looks = tokio::time::interval(every);
     let mut last_status = String::new();
-    let mut messages = vec![Message::Ready];
+    let mut ready = Some(NotifyState::Ready);
 
     while let Some(report) = writer.latest_report() {
         let status = match cluster
@@ -117,18 +108,19 @@ async fn report_on(
             Some((None, status)) => format!("standby; {:?} leads", status.leader),
         };
 
+        let mut messages: Vec<_> = ready.take().into_iter().collect();
         if status != last_status {
-            messages.push(Message::Status(status.clone()));
             last_status = status;
+            messages.push(NotifyState::Status(&last_status));
         }
         if let Some(watchdog) = &mut watchdog
             && watchdog.is_due(writer.progress().count(), Instant::now())
         {
-            messages.push(Message::KeepAlive);
+            messages.push(NotifyState::Watchdog);
         }
 
         if !messages.is_empty() {
-            tell(std::mem::take(&mut messages)).await;
+            tell(&messages).await;
         }
         looks.tick().await;
     }
@@ -189,21 +181,9 @@ impl Watchdog {
 }
 
 /// Sends messages; waits while the service manager is busy.
-async fn tell(messages: Vec<Message>) {
-    let send = move || {
-        let states = messages.iter().map(|message| match message {
-            Message::Ready => NotifyState::Ready,
-            Message::Status(text) => NotifyState::Status(text),
-            Message::KeepAlive => NotifyState::Watchdog,
-            Message::Stopping => NotifyState::Stopping,
-        });
-        notify(
-            &states
-                .map(|state| state.to_string() + "\n")
-                .collect::<String>(),
-        )
-    };
-    if let Ok(Err(error)) = run_blocking(send).await {
+async fn tell(messages: &[NotifyState<'_>]) {
+    let text: String = messages.iter().map(|it| it.to_string() + "\n").collect();
+    if let Ok(Err(error)) = run_blocking(move || notify(&text)).await {
         tracing::warn!(%error, "cannot reach the service manager at NOTIFY_SOCKET");
     }
 }

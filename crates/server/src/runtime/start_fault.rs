@@ -9,6 +9,8 @@ use interlock_node::custody::last_signed::LastSignedError;
 use interlock_record::SigningFailed;
 use interlock_store::StoreError;
 
+use self::StartFailureKind::{Lasting, Passing};
+
 /// What another start would find.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StartFailureKind {
@@ -27,36 +29,26 @@ impl StartFailureKind {
 
 fn of_cause(cause: &(dyn Error + 'static)) -> Option<StartFailureKind> {
     if cause.is::<NeedsOperator>() || is_wrong_password(cause) {
-        return Some(StartFailureKind::Lasting);
+        return Some(Lasting);
     }
     if let Some(error) = cause.downcast_ref::<io::Error>() {
         return of_io(error);
     }
     if let Some(error) = cause.downcast_ref::<StoreError>() {
-        return Some(if error.is_lasting() {
-            StartFailureKind::Lasting
-        } else {
-            StartFailureKind::Passing
-        });
+        return Some(if error.is_lasting() { Lasting } else { Passing });
     }
     if let Some(error) = cause.downcast_ref::<SigningFailed>() {
         let is_away = matches!(
             error,
             SigningFailed::Unavailable(_) | SigningFailed::Unanswered(_)
         );
-        return Some(if is_away {
-            StartFailureKind::Passing
-        } else {
-            StartFailureKind::Lasting
-        });
+        return Some(if is_away { Passing } else { Lasting });
     }
     if let Some(error) = cause.downcast_ref::<LastSignedError>() {
         return match error {
             LastSignedError::Io { error, .. } => of_io(error),
             LastSignedError::Lock(error) => of_lock(error),
-            LastSignedError::Damaged { .. } | LastSignedError::OtherFeed { .. } => {
-                Some(StartFailureKind::Lasting)
-            }
+            LastSignedError::Damaged { .. } | LastSignedError::OtherFeed { .. } => Some(Lasting),
         };
     }
     cause.downcast_ref::<LockError>().and_then(of_lock)
@@ -72,19 +64,15 @@ pub(crate) fn is_wrong_password(cause: &(dyn Error + 'static)) -> bool {
 
 fn of_lock(error: &LockError) -> Option<StartFailureKind> {
     match error {
-        LockError::Held { .. } => Some(StartFailureKind::Passing),
+        LockError::Held { .. } => Some(Passing),
         LockError::Io { error, .. } => of_io(error),
     }
 }
 
 fn of_io(error: &io::Error) -> Option<StartFailureKind> {
     match error.kind() {
-        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
-            Some(StartFailureKind::Lasting)
-        }
-        ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::AddrInUse => {
-            Some(StartFailureKind::Passing)
-        }
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => Some(Lasting),
+        ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::AddrInUse => Some(Passing),
         _ => None,
     }
 }

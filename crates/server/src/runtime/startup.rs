@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use interlock_cluster::Database;
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{Replica, ReplicaConfig, SigningPrecondition, head_of};
 use interlock_node::CharterWatch;
@@ -11,8 +12,10 @@ use interlock_node::access::Sso;
 use interlock_node::checks::{CheckLog, write_checks};
 use interlock_node::config::sandbox::Sandbox;
 use interlock_node::config::{ClusterConfig, Config, LoadedConfig};
-use interlock_node::counter::monitor::watch_counter;
-use interlock_node::counter::{Counter, CounterState, forward_copies, keep_connected};
+use interlock_node::counter::monitor::{compare_members, watch_counter};
+use interlock_node::counter::{
+    Counter, CounterState, forward_copies, keep_connected, sync_with_counter,
+};
 use interlock_node::custody::external::ExternalSigner;
 use interlock_node::custody::file_lock::KeyLock;
 use interlock_node::custody::last_commit::LastCommitFile;
@@ -38,7 +41,8 @@ use interlock_node_api::{
 };
 use interlock_node_transport::connection::TransportKeys;
 use interlock_node_transport::connection::{Credentials, Network, Transport};
-use interlock_node_transport::system::clock::Clock;
+use interlock_node_transport::system::clock::{Clock, duration};
+use interlock_node_transport::system::threads::until_shutdown;
 use interlock_record::{ConsortiumId, FeedId, Placeholders, Signer, Time};
 use interlock_rules::charter::{Charter, SignedCharter};
 use interlock_store::{ContentKeys, Store};
@@ -50,7 +54,6 @@ use tokio_util::sync::CancellationToken;
 use crate::cluster::Cluster;
 use crate::runtime::handles::NodeHandles;
 use crate::runtime::run::FirstSignature;
-use crate::runtime::stores::open_stores;
 
 /// How many pulls are queued at most.
 const MAX_WAITING_PULLS: usize = 1_024;
@@ -82,10 +85,6 @@ impl From<LoadedConfig> for Node {
             clock,
             ..
         } = materials;
-        let peppers = materials.peppers.into();
-        let placeholders = materials.placeholders.into();
-        let settings = materials.settings.into();
-        let sandbox = materials.sandbox.into();
         let counter = config.counter.clone().zip(materials.counter_key);
         let counter = counter.map(|(config, key)| Arc::new(Counter::new(config, key)));
 
@@ -96,12 +95,12 @@ impl From<LoadedConfig> for Node {
             feed,
             signer,
             external_signer: materials.external_signer,
-            peppers,
+            peppers: materials.peppers.into(),
             counter,
-            placeholders,
-            settings,
+            placeholders: materials.placeholders.into(),
+            settings: materials.settings.into(),
             clock,
-            sandbox,
+            sandbox: materials.sandbox.into(),
         }
     }
 }
@@ -116,6 +115,11 @@ impl Node {
             .cluster
             .as_ref()
             .context("the configuration has no [cluster]")
+    }
+
+    /// The cluster's database, which is connected to with its first use.
+    pub(crate) fn database(&self) -> anyhow::Result<Database> {
+        self.cluster_config()?.connect(self.config.secret_access())
     }
 
     /// Locks the key and what it has signed. This comes first: a process with the same key may be
@@ -133,18 +137,12 @@ impl Node {
         ))
     }
 
-    pub(crate) fn open_stores(&self) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
-        open_stores(&self.config, self.consortium(), &self.clock)
-    }
-
     pub(crate) fn transport_keys(&self) -> TransportKeys {
-        let signer = self.signer.clone();
-        let clock = self.clock.clone();
         TransportKeys {
             consortium: self.consortium(),
             feed: self.feed,
-            signer,
-            clock,
+            signer: self.signer.clone(),
+            clock: self.clock.clone(),
         }
     }
 
@@ -161,21 +159,19 @@ impl Node {
         store: &Store,
         last_run: Option<Time>,
     ) -> anyhow::Result<Replica> {
-        let first = self.first.clone();
-        let later = self.later.clone();
-        let signer = self.signer.clone();
         let opening = ReplicaConfig {
-            first,
-            later,
+            first: self.first.clone(),
+            later: self.later.clone(),
             feed: self.feed,
-            signer,
+            signer: self.signer.clone(),
             start,
         };
 
         let settings = LocalSettings::clone(&self.settings);
-        let mut replica = Replica::open(store, opening)?.with_settings(store, settings)?;
-        replica = replica.with_limits(*self.sandbox.limits);
-        replica = replica.with_last_run(last_run);
+        let mut replica = Replica::open(store, opening)?
+            .with_settings(store, settings)?
+            .with_limits(*self.sandbox.limits)
+            .with_last_run(last_run);
         if !self.clock.is_compared() {
             replica = replica.without_clock_check();
         }
@@ -221,7 +217,7 @@ impl Node {
         let in_cluster = cluster.clone().map(|it| it as Arc<dyn ClusterNode>);
         let sso = config.sso.as_ref().map(Sso::new).transpose()?;
         if let Some(sso) = &sso {
-            tasks.spawn(sso.clone().reload_keys(shutdown.clone()));
+            tasks.spawn(until_shutdown(shutdown.clone(), sso.clone().reload_keys()));
         }
         let access = config.open_access()?.with_sso(sso);
 
@@ -330,6 +326,7 @@ impl Node {
             me,
             feed,
             retired_admission: Arc::default(),
+            peppers: self.peppers.clone(),
             counter_key: self.counter.as_ref().map(|it| Arc::new(it.key.clone())),
             consortium: self.consortium(),
             dialler: Arc::new(transport.clone()),
@@ -364,7 +361,12 @@ impl Writing {
         links.mailbox.send_replace(replica.mailbox().clone());
         let (pull_sender, pulls) = mpsc::channel(MAX_WAITING_PULLS);
         let (charter_sender, charters) = watch::channel(replica.charters().clone());
-        let effects = PeerEffects::new(links.clone(), writer.clone(), pull_sender, charter_sender);
+        let effects = PeerEffects {
+            links: links.clone(),
+            writer: writer.clone(),
+            pulls: pull_sender,
+            charters: charter_sender,
+        };
         let side = WriterSide {
             writer,
             links,
@@ -421,16 +423,15 @@ impl Writing {
             dialling.await;
         });
 
-        let every = node
-            .config
-            .retention_every
-            .map(|every| every.micros().unsigned_abs());
         let retention = Retention {
             feed: context.feed,
             charters: context.charters.clone(),
             store: context.store.clone(),
             writer: context.writer.clone(),
-            every: every.map_or(RETENTION_EVERY, Duration::from_micros),
+            every: node
+                .config
+                .retention_every
+                .map_or(RETENTION_EVERY, duration),
             clock: node.clock.clone(),
         };
         tasks.spawn(retention.keep(context.shutdown.clone()));
@@ -460,9 +461,15 @@ pub(crate) fn spawn_local_tasks(
         ..
     } = ReadState::clone(&read);
 
-    tasks.spawn(keep_connected(read.counter_context.clone()));
+    tasks.spawn(until_shutdown(
+        shutdown.clone(),
+        keep_connected(read.counter_context.clone()),
+    ));
     tasks.spawn(last_commit.sync_forever(&shutdown)?);
-    tasks.spawn(peppers.warn_of_missing(charters, shutdown.clone()));
+    tasks.spawn(until_shutdown(
+        shutdown.clone(),
+        peppers.warn_of_missing(charters),
+    ));
     tasks.spawn(lookup_log.expire_forever(writer.clone(), shutdown.clone()));
     if let Some(cluster) = handles.cluster.clone() {
         tasks.spawn(forward_copies(read.counter_context.clone(), move || {
@@ -477,12 +484,18 @@ pub(crate) fn spawn_local_tasks(
         writer,
         shutdown,
     ));
-    tasks.spawn(write_checks(
-        read.checks.clone(),
-        read.writer.clone(),
+    tasks.spawn(until_shutdown(
         read.shutdown.clone(),
+        write_checks(read.checks.clone(), read.writer.clone()),
     ));
     Ok(())
+}
+
+/// Starts the tasks for the counter that run wherever the writer does.
+pub(crate) fn spawn_counter_tasks(handles: &NodeHandles, tasks: &mut JoinSet<()>) {
+    let counter = &handles.read.counter_context;
+    tasks.spawn(compare_members(counter.clone(), handles.links.clone()));
+    tasks.spawn(sync_with_counter(counter.clone(), handles.writer.clone()));
 }
 
 /// Says what is lost by a forced start.

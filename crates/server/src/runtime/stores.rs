@@ -2,41 +2,38 @@
 
 use anyhow::{anyhow, ensure};
 use interlock_engine::ledger::MetaKey;
-use interlock_node::config::{Config, NeedsOperator};
+use interlock_node::config::NeedsOperator;
 use interlock_node::custody::last_commit::LastCommitFile;
 use interlock_node::custody::salts::Salts;
-use interlock_node_transport::system::clock::{Clock, random};
-use interlock_record::ConsortiumId;
+use interlock_node_transport::system::clock::random;
 use interlock_store::{ContentKeys, Store};
 
-/// Opens the store and the content keys, two databases, at the same time. New content keys are made
-/// only after the store has been opened and checked.
-pub(super) fn open_stores(
-    config: &Config,
-    consortium: ConsortiumId,
-    clock: &Clock,
-) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
-    let path = config.content_keys();
-    let open = || ContentKeys::open_with(&path, config.secret_access());
-    std::thread::scope(|scope| {
-        let content_keys = path.exists().then(|| scope.spawn(open));
-        let store = open_store(config, consortium, clock);
-        let content_keys = content_keys.map(std::thread::ScopedJoinHandle::join);
-        let (store, last_commit) = store?;
-        let content_keys = match content_keys {
-            Some(opened) => opened.map_err(|_| anyhow!("a thread panicked"))?,
-            None => open(),
-        };
-        Ok((store, last_commit, content_keys?))
-    })
+use super::startup::Node;
+
+impl Node {
+    /// Opens the store and the content keys, two databases, at the same time. New content keys are made
+    /// only after the store has been opened and checked.
+    pub(crate) fn open_stores(&self) -> anyhow::Result<(Store, LastCommitFile, ContentKeys)> {
+        let config = &self.config;
+        let path = config.content_keys();
+        let open = || ContentKeys::open_with(&path, config.secret_access());
+        std::thread::scope(|scope| {
+            let content_keys = path.exists().then(|| scope.spawn(open));
+            let store = open_store(self);
+            let content_keys = content_keys.map(std::thread::ScopedJoinHandle::join);
+            let (store, last_commit) = store?;
+            let content_keys = match content_keys {
+                Some(opened) => opened.map_err(|_| anyhow!("a thread panicked"))?,
+                None => open(),
+            };
+            Ok((store, last_commit, content_keys?))
+        })
+    }
 }
 
 /// Opens the consortium's store, or creates one. Finds out whether it has lost commits.
-fn open_store(
-    config: &Config,
-    consortium: ConsortiumId,
-    clock: &Clock,
-) -> anyhow::Result<(Store, LastCommitFile)> {
+fn open_store(node: &Node) -> anyhow::Result<(Store, LastCommitFile)> {
+    let Node { config, clock, .. } = node;
     let mut store = config.open_store()?;
     config.keep_counter(&store)?;
     config.keep_country(&store, clock.now())?;
@@ -59,7 +56,7 @@ fn open_store(
         store.compare(&last, random()?, clock.now())?;
     }
 
-    store.bind(consortium)?;
+    store.bind(node.consortium())?;
     store.note_restore(last_commit.last().as_ref(), clock.now())?;
     last_commit.follow(&store)?;
 

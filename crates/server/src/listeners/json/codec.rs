@@ -17,14 +17,13 @@ impl Decoder for AnswerDecoder {
     type Error = Status;
 
     fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Vec<u8>>, Status> {
-        let internal = |error: String| Status::internal(error);
         let message = DynamicMessage::decode(self.0.clone(), from);
-        let mut message = message.map_err(|error| internal(error.to_string()))?;
+        let mut message = message.map_err(|error| Status::internal(error.to_string()))?;
         diagnostic_codes::replace_in_message(&mut message);
         let mut json = serde_json::Serializer::new(Vec::new());
         message
             .serialize_with_options(&mut json, &ANSWERS)
-            .map_err(|error| internal(error.to_string()))?;
+            .map_err(|error| Status::internal(error.to_string()))?;
         Ok(Some(json.into_inner()))
     }
 }

@@ -25,8 +25,9 @@ pub(super) struct HttpError {
 
 impl From<Status> for HttpError {
     fn from(status: Status) -> Self {
+        let (_, http) = connect_code(status.code());
         Self {
-            http: http_status(status.code()),
+            http: StatusCode::from_u16(http).expect("a status of the table"),
             status,
         }
     }
@@ -131,7 +132,7 @@ impl<'a> ErrorBody<'a> {
         };
 
         Self {
-            code: code_name(status.code()),
+            code: connect_code(status.code()).0,
             reason: status
                 .get_details_error_info()
                 .map_or_default(|info| info.reason),
@@ -147,7 +148,9 @@ fn text(body: &impl Serialize) -> Vec<u8> {
 
 /// The names of all codes.
 pub(super) fn connect_codes() -> Vec<&'static str> {
-    (1..=16).map(|code| code_name(Code::from(code))).collect()
+    (1..=16)
+        .map(|code| connect_code(Code::from(code)).0)
+        .collect()
 }
 
 /// The name and the HTTP status of each code (<https://connectrpc.com/docs/protocol#error-codes>).
@@ -170,12 +173,4 @@ const fn connect_code(code: Code) -> (&'static str, u16) {
         Code::DataLoss => ("data_loss", 500),
         Code::Unauthenticated => ("unauthenticated", 401),
     }
-}
-
-const fn code_name(code: Code) -> &'static str {
-    connect_code(code).0
-}
-
-fn http_status(code: Code) -> StatusCode {
-    StatusCode::from_u16(connect_code(code).1).expect("a status of the table")
 }

@@ -16,6 +16,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use hyper::{HeaderMap, Method, Request, Response};
+use interlock_node_transport::metrics::answer_probe;
 use interlock_wire::{WARNING_CODE_HEADER, WARNING_CODES_HEADER, WARNING_HEADER};
 use tokio::time::timeout_at;
 use tonic::body::Body;
@@ -47,7 +48,8 @@ impl JsonGateway {
     async fn answer(mut self, request: Request<Body>) -> Result<Response<Body>, HttpError> {
         let (head, body) = request.into_parts();
         let body = RequestBody::new(&head, body);
-        if let Some(response) = probes::http(&head.method, head.uri.path(), &*self.verdict) {
+        let probe = |path: &str| probes::of_node(path, &*self.verdict);
+        if let Some(response) = answer_probe(&head.method, head.uri.path(), probe) {
             return Ok(response.map(Body::new));
         }
         if head.method == Method::GET && head.uri.path() == openapi::PATH {

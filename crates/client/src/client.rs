@@ -10,7 +10,6 @@ use interlock_rules::charter::Charters;
 use interlock_wire::{WARNING_HEADER, v1};
 use tokio::runtime::Handle;
 use tonic::metadata::BinaryMetadataValue;
-use tonic::transport::Endpoint;
 use tonic::{Response, Status, Streaming};
 
 use crate::erased::{AnyRequest, AnyResponse, BoxFuture, downcast, erase};
@@ -80,13 +79,12 @@ impl Client {
     /// # Errors
     /// When the token or the certificates are unusable, or the connection fails.
     pub async fn connect(address: &NodeAddress, options: Options) -> Result<Self, Error> {
-        let mut endpoints = address.endpoints(&options)?;
-        if endpoints.len() > 1 {
-            let client = Self::lazy(address, endpoints, options)?;
+        if address.nodes().count() > 1 {
+            let client = Self::connect_lazy(address, options)?;
             return client.reach_any().await.map(|()| client);
         }
+        let (node, endpoint) = address.endpoints(&options)?.remove(0);
         let token = Bearer::new(address, options.token.as_deref())?;
-        let (node, endpoint) = endpoints.remove(0);
         match endpoint.connect().await {
             Ok(channel) => {
                 let connection = Connection::new(node, channel, move || endpoint.connect_lazy());
@@ -105,7 +103,11 @@ impl Client {
     /// When the token or the certificates are unusable.
     pub fn connect_lazy(address: &NodeAddress, options: Options) -> Result<Self, Error> {
         let endpoints = address.endpoints(&options)?;
-        Self::lazy(address, endpoints, options)
+        let token = Bearer::new(address, options.token.as_deref())?;
+        let connections = endpoints
+            .into_iter()
+            .map(|(node, it)| Connection::new(node, it.connect_lazy(), move || it.connect_lazy()));
+        Ok(Self::new(address, connections.collect(), token, options))
     }
 
     /// A client that calls with another token over the same connection.
@@ -334,7 +336,7 @@ impl Client {
         }
     }
 
-    pub(crate) fn has_several_nodes(&self) -> bool {
+    fn has_several_nodes(&self) -> bool {
         self.nodes.count() > 1
     }
 
@@ -350,18 +352,6 @@ impl Client {
         sent.await.map_err(|_| self.timed_out())?
     }
 
-    fn lazy(
-        address: &NodeAddress,
-        endpoints: Vec<(NodeAddress, Endpoint)>,
-        options: Options,
-    ) -> Result<Self, Error> {
-        let token = Bearer::new(address, options.token.as_deref())?;
-        let connections = endpoints
-            .into_iter()
-            .map(|(node, it)| Connection::new(node, it.connect_lazy(), move || it.connect_lazy()));
-        Ok(Self::new(address, connections.collect(), token, options))
-    }
-
     pub(crate) fn new(
         address: &NodeAddress,
         connections: Vec<Connection>,
@@ -372,18 +362,13 @@ impl Client {
             ..
         }: Options,
     ) -> Self {
-        let nodes = Arc::new(Nodes::new(connections));
-        let address = address.clone();
-        let streams = Arc::default();
-        let runtime = Handle::current();
-        let verified = Arc::default();
         Self {
-            address,
-            nodes,
+            address: address.clone(),
+            nodes: Arc::new(Nodes::new(connections)),
             token,
-            streams,
-            verified,
-            runtime,
+            streams: Arc::default(),
+            verified: Arc::default(),
+            runtime: Handle::current(),
             reason: None,
             timeout,
             on_warning,

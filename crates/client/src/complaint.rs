@@ -99,15 +99,12 @@ impl Client {
     /// # Errors
     /// When the node refuses or is unavailable.
     pub async fn complaints(&self) -> Result<Vec<Complaint>, Error> {
-        let mut pages = self.pages(v1::ListDisputesRequest {
+        let request = v1::ListDisputesRequest {
             own_only: true,
             limit: PAGE_SIZE,
             ..Default::default()
-        });
-        let mut disputes = Vec::new();
-        while let Some(page) = pages.next().await? {
-            disputes.extend(page.disputes);
-        }
+        };
+        let disputes = self.all(request, |page| page.disputes).await?;
         Ok(Complaint::group(disputes))
     }
 

@@ -27,6 +27,23 @@ impl Client {
             request: Some(request),
         }
     }
+
+    /// The `items` of all pages of a list.
+    ///
+    /// # Errors
+    /// When the node refuses or is unavailable.
+    pub async fn all<Q: Paged, T>(
+        &self,
+        request: Q,
+        items: fn(Q::Response) -> Vec<T>,
+    ) -> Result<Vec<T>, Error> {
+        let mut all = Vec::new();
+        let mut pages = self.pages(request);
+        while let Some(page) = pages.next().await? {
+            all.extend(items(page));
+        }
+        Ok(all)
+    }
 }
 
 /// A list whose pages may be short or empty, because the node reads only so many rows for each.
@@ -39,12 +56,12 @@ pub(crate) trait Sparse: Paged {
 
 impl Client {
     /// One page, which is short only if the list ends with it.
-    pub(crate) async fn full_page<Q: Sparse>(&self, mut request: Q) -> Result<Q::Response, Error> {
-        let wanted = match *request.limit() {
+    pub(crate) async fn full_page<Q: Sparse>(&self, request: &Q) -> Result<Q::Response, Error> {
+        let wanted = match *request.clone().limit() {
             0 => SMALLEST_DEFAULT_PAGE,
             limit => limit,
         };
-        let mut page = self.call(&request).await?;
+        let mut page = self.call(request).await?;
         while let Some(mut next) = request.after(&page) {
             let count = u32::try_from(Q::count(&page)).unwrap_or(u32::MAX);
             if count >= wanted {
@@ -77,13 +94,17 @@ macro_rules! paged {
     ($token:ident = $next:ident: $($request:ident),+) => {$(
         impl Paged for v1::$request {
             fn after(&self, page: &Self::Response) -> Option<Self> {
-                (!page.$next.is_empty()).then(|| Self { $token: page.$next.clone(), ..self.clone() })
+                (!page.$next.is_empty()).then(|| {
+                    let mut next = self.clone();
+                    next.$token.clone_from(&page.$next);
+                    next
+                })
             }
         }
     )+};
 }
 
-paged!(page_token = next_page_token: GetFlagsRequest, ListFlagsRequest, ListCustomersRequest, ListHeldRequest);
+paged!(page_token = next_page_token: GetFlagsRequest, ListFlagsRequest, ListCustomersRequest, ListHeldRequest, ListActivityRequest);
 paged!(page = next_page: ListApprovalsRequest, ListImportsRequest, ListQueueRequest, ListLocalRequest, ListDisputesRequest);
 
 macro_rules! sparse {
@@ -110,13 +131,6 @@ sparse!(
     ListDisputesRequest.disputes,
     ListFlagsRequest.flags
 );
-
-impl Paged for v1::ListActivityRequest {
-    fn after(&self, page: &v1::ListActivityResponse) -> Option<Self> {
-        let page_token = page.next_page_token.clone();
-        (!page_token.is_empty()).then_some(Self { page_token })
-    }
-}
 
 impl Paged for v1::ExplainRequest {
     /// Pins the instant, so that all pages describe the same decision.

@@ -34,6 +34,16 @@ impl<T: Vocabulary> Term<T> {
         from_wire(number).map_or(Self::Unknown(number), Self::Known)
     }
 
+    /// The term in a field where 0 means that there is none.
+    pub fn optional(number: i32) -> Option<Self> {
+        (number != 0).then(|| Self::from_wire(number))
+    }
+
+    /// The terms with these numbers.
+    pub fn all(numbers: &[i32]) -> Vec<Self> {
+        numbers.iter().copied().map(Self::from_wire).collect()
+    }
+
     /// The term, if this library knows it.
     pub fn known(self) -> Option<T> {
         match self {

@@ -27,11 +27,14 @@ impl Interceptor for Headers {
                 .metadata_mut()
                 .insert_bin(interlock_wire::REASON_HEADER, reason.clone());
         }
-        self.0.call(request)
+        if let Some(token) = self.0.header() {
+            request.metadata_mut().insert("authorization", token);
+        }
+        Ok(request)
     }
 }
 
-/// Adds the token to each call. Clones share it.
+/// The token as a header. Clones share it.
 #[derive(Debug, Clone)]
 pub(crate) struct Bearer(Arc<RwLock<Option<AsciiMetadataValue>>>);
 
@@ -61,14 +64,5 @@ impl Bearer {
             .read()
             .unwrap_or_else(PoisonError::into_inner)
             .clone()
-    }
-}
-
-impl Interceptor for Bearer {
-    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
-        if let Some(header) = self.header() {
-            request.metadata_mut().insert("authorization", header);
-        }
-        Ok(request)
     }
 }

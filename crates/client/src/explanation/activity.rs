@@ -7,39 +7,41 @@ use super::ColumnKind::{Number, Text};
 use super::sections::plain;
 use super::summary::because_of;
 use super::{ABSENT, Body, Writer, activity_reason, duration, name};
-use crate::view::{ActivityView, ExplanationView, LastCheckView, SeenView, SharedWindowView};
+use crate::view::{ActivityView, ExplanationView, SeenView, SharedWindowView};
 
 impl Writer<'_> {
     /// The activity in the feeds. With a counter, only rules from before the switch are left.
     pub(super) fn activities(&self) -> Option<(Message, Body)> {
         let rules = self.activity_rules(&self.account.activities);
-        match self.account.counts {
-            Some(SeenView {
-                lenders: 0,
-                loans: 0,
-                ..
-            }) => None,
-            Some(SeenView {
-                lenders,
-                within,
-                loans,
-            }) => {
-                let lenders = msg!(lenders, count = lenders);
-                let title = msg!(
-                    explain_activities,
-                    lenders,
-                    period = duration(within),
-                    loans
-                );
-                Some((title, rules.unwrap_or(Body::Empty)))
-            }
-            None => Some((msg!(explain_activities_before_counter), rules?)),
+        let Some(SeenView {
+            lenders,
+            within,
+            loans,
+        }) = self.account.counts
+        else {
+            return Some((msg!(explain_activities_before_counter), rules?));
+        };
+        if lenders == 0 && loans == 0 {
+            return None;
         }
+
+        let lenders = msg!(lenders, count = lenders);
+        let title = msg!(
+            explain_activities,
+            lenders,
+            period = duration(within),
+            loans
+        );
+        Some((title, rules.unwrap_or(Body::Empty)))
     }
 
     /// The headline leaves out the measure of a check, because it applies only to that application.
     pub(super) fn check_summary(&self) -> Option<Message> {
-        let check = self.last_check().filter(|it| it.measure != Measure::None)?;
+        let check = self
+            .account
+            .last_check
+            .as_ref()
+            .filter(|it| it.measure != Measure::None)?;
         let rules = check
             .activities
             .iter()
@@ -77,7 +79,7 @@ impl Writer<'_> {
     }
 
     pub(super) fn check_counts(&self) -> Option<(Message, Body)> {
-        let Some(check) = self.last_check() else {
+        let Some(check) = &self.account.last_check else {
             let counter = self.account.counter.as_ref()?;
             return counter
                 .problem
@@ -107,7 +109,9 @@ impl Writer<'_> {
 
     pub(super) fn shared_identifiers(&self) -> Option<(Message, Body)> {
         let rows = self
-            .last_check()?
+            .account
+            .last_check
+            .as_ref()?
             .shared_identifiers
             .iter()
             .flat_map(|shared| {
@@ -127,10 +131,6 @@ impl Writer<'_> {
                 })
             });
         Some((msg!(explain_shared), self.table(rows)?))
-    }
-
-    const fn last_check(&self) -> Option<&LastCheckView> {
-        self.account.last_check.as_ref()
     }
 
     fn activity_rules(&self, rules: &[ActivityView]) -> Option<Body> {

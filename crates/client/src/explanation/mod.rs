@@ -182,19 +182,8 @@ impl Writer<'_> {
             .map(|(number, _)| number)
     }
 
-    /// Formats with `strftime`. A time beyond the range of time zones stays in UTC.
-    fn local(&self, at: Time, format: &str) -> String {
-        match Timestamp::from_microsecond(at.micros()) {
-            Ok(at) => at
-                .to_zoned_datetime(self.zone.clone())
-                .strftime(format)
-                .to_string(),
-            Err(_) => at.to_string(),
-        }
-    }
-
     fn minute(&self, at: Time) -> String {
-        self.local(at, "%Y-%m-%d %H:%M")
+        local_time(at, self.zone, "%Y-%m-%d %H:%M")
     }
 
     fn minute_or_dash(&self, at: Option<Time>) -> String {
@@ -204,6 +193,17 @@ impl Writer<'_> {
 
 fn name(measure: Term<Measure>) -> Message {
     msg!(measure, measure)
+}
+
+/// Formats with `strftime`. The last day of the year 9999 is beyond the range of time zones, and stays in UTC.
+pub fn local_time(at: Time, zone: &TimeZone, format: &str) -> String {
+    match Timestamp::from_microsecond(at.micros()) {
+        Ok(at) => at
+            .to_zoned_datetime(zone.clone())
+            .strftime(format)
+            .to_string(),
+        Err(_) => at.to_string(),
+    }
 }
 
 /// A duration in the largest unit that divides it.

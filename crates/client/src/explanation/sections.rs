@@ -5,7 +5,7 @@ use std::iter;
 use interlock_i18n::{Message, msg};
 
 use super::ColumnKind::{self, Number, Prose, Text};
-use super::{ABSENT, Body, Column, Section, Topic, Writer, name};
+use super::{ABSENT, Body, Column, Section, Topic, Writer, local_time, name};
 use crate::view::{
     Amounts, ExplanationView, FlagView, LocalActView, RuleView, Standing, TransitionView,
 };
@@ -26,14 +26,16 @@ impl Writer<'_> {
             (Topic::Actions, self.actions()),
             (Topic::Ids, Some(self.ids())),
         ];
-        let sections = sections.into_iter().filter_map(|(topic, content)| {
-            content.map(|(title, body)| Section {
-                topic,
-                title: title.text(self.language),
-                body,
+        sections
+            .into_iter()
+            .filter_map(|(topic, content)| {
+                content.map(|(title, body)| Section {
+                    topic,
+                    title: title.text(self.language),
+                    body,
+                })
             })
-        });
-        sections.collect()
+            .collect()
     }
 
     /// `None` if there are no rows. All rows must have the same columns.
@@ -99,7 +101,9 @@ impl Writer<'_> {
     /// The date on which flags were observed, or their first and last dates.
     fn observed(&self, flags: &[&FlagView]) -> Message {
         let times = || flags.iter().filter_map(|flag| flag.observed_at);
-        match [times().min(), times().max()].map(|at| at.map(|at| self.local(at, "%Y-%m-%d"))) {
+        match [times().min(), times().max()]
+            .map(|at| at.map(|at| local_time(at, self.zone, "%Y-%m-%d")))
+        {
             [Some(from), Some(to)] if from != to => msg!(explain_dates, from, to),
             [date, _] => plain(date.as_deref().unwrap_or(ABSENT)),
         }
@@ -206,20 +210,22 @@ impl Writer<'_> {
     }
 
     fn actions(&self) -> Option<(Message, Body)> {
-        let event = |LocalActView {
-                         kind,
-                         measure,
-                         at,
-                         until,
-                         by,
-                         why,
-                         audit,
-                         ..
-                     }: &LocalActView| {
-            let action = msg!(explain_action_kind, kind, measure = name(*measure));
-            let until = until.map(|until| self.minute(until));
-            let text = msg!(explain_action, action, until, by, why, entry = audit);
-            (self.minute_or_dash(*at), text.text(self.language))
+        let event = |it: &LocalActView| {
+            let action = msg!(
+                explain_action_kind,
+                kind = it.kind,
+                measure = name(it.measure)
+            );
+            let until = it.until.map(|until| self.minute(until));
+            let text = msg!(
+                explain_action,
+                action,
+                until,
+                by = it.by,
+                why = it.why,
+                entry = it.audit
+            );
+            (self.minute_or_dash(it.at), text.text(self.language))
         };
         let events: Vec<_> = self.account.local.iter().map(event).collect();
         (!events.is_empty()).then(|| (msg!(explain_actions), Body::Events(events)))
@@ -230,8 +236,9 @@ impl Writer<'_> {
         let flags = self
             .numbered()
             .map(|(number, it)| (msg!(explain_flag, number), &it.statement));
-        let ids = iter::once((msg!(explain_borrower), &decision.subject)).chain(flags);
-        let ids = ids.map(|(label, id)| (label.text(self.language), id.clone()));
+        let ids = iter::once((msg!(explain_borrower), &decision.subject))
+            .chain(flags)
+            .map(|(label, id)| (label.text(self.language), id.clone()));
         (msg!(explain_ids), Body::Ids(ids.collect()))
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_i18n::{Message, msg};
 use interlock_record::{ActivityKind, Measure, Reason, Time};
 
-use super::{Lists, Writer, check_notes, duration, name};
+use super::{Lists, Writer, check_notes, duration, local_time, name};
 use crate::Remarks;
 use crate::view::{
     ActivityView, AppliedBecause, DecisionView, EndingView, ExplanationView, Hint,
@@ -23,8 +23,9 @@ impl Writer<'_> {
             freshness,
             ..
         } = self.account;
-        let times = at.zip(freshness.as_of);
-        let times = times.filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
+        let times = at
+            .zip(freshness.as_of)
+            .filter(|(at, now)| at.micros().abs_diff(now.micros()) > PRESENT_MICROS);
         let own = self.overruling_measure();
         let measure = own.map_or(decision.apply, |it| it.measure);
         let how = match decision.because {
@@ -115,12 +116,12 @@ impl Writer<'_> {
 
     /// A reason and its reporters. There are none if only this member's own decision counts it.
     fn reported(&self, reason: Term<Reason>) -> Message {
-        let ExplanationView {
-            decision, flags, ..
-        } = self.account;
-        let flags = flags.iter().filter(|flag| {
-            flag.reason == reason && flag.points > 0 && flag.supports >= decision.apply
-        });
+        let apply = self.account.decision.apply;
+        let flags = self
+            .account
+            .flags
+            .iter()
+            .filter(|flag| flag.reason == reason && flag.points > 0 && flag.supports >= apply);
         let issuers: BTreeSet<&str> = flags.map(|flag| flag.issuer.as_str()).collect();
         let lenders = Message::list(
             issuers.into_iter().map(Message::verbatim),
@@ -195,8 +196,8 @@ impl Writer<'_> {
         let hints = hints
             .iter()
             .filter_map(|hint| self.hint(hint))
-            .chain(self.counter_problem());
-        let hints = hints.chain(check_notes(self.account));
+            .chain(self.counter_problem())
+            .chain(check_notes(self.account));
         caution
             .into_iter()
             .chain(self.own_restriction())
@@ -207,8 +208,11 @@ impl Writer<'_> {
 
     /// The lender's own measure, if it restricts the borrower more than the node's.
     fn overruling_measure(&self) -> Option<&ReportedMeasureView> {
-        let own = self.account.borrower.reported_measure.as_ref();
-        own.filter(|it| it.measure != Measure::Observe)
+        self.account
+            .borrower
+            .reported_measure
+            .as_ref()
+            .filter(|it| it.measure != Measure::Observe)
     }
 
     fn own_restriction(&self) -> Option<Message> {
@@ -295,7 +299,7 @@ impl Writer<'_> {
         let zone_name = |at: Time| {
             self.zone
                 .iana_name()
-                .map_or_else(|| self.local(at, "UTC%:z"), str::to_owned)
+                .map_or_else(|| local_time(at, self.zone, "UTC%:z"), str::to_owned)
         };
         let time = self.minute_or_dash(self.account.freshness.as_of);
         msg!(explain_as_of, time, zone = self.account.at.map(zone_name))

@@ -8,7 +8,7 @@ use interlock_record::Time;
 use interlock_wire::{timestamp, v1};
 
 use crate::rpc::PreviewLoans;
-use crate::view::{ListView, LoanOutcomeView, LoanView};
+use crate::view::{ListView, LoanOutcomeView, LoanView, views};
 use crate::{Client, Error, MAX_SUBJECTS};
 
 /// The least timeout of a complete list's last call, in which the node reads all of its loans.
@@ -95,6 +95,6 @@ impl Client {
     /// [`Error`].
     pub async fn loans(&self, loans: Vec<String>) -> Result<Vec<LoanView>, Error> {
         let response = self.call(&v1::GetLoansRequest { loans }).await?;
-        Ok(response.loans.into_iter().map(Into::into).collect())
+        Ok(views(response.loans))
     }
 }

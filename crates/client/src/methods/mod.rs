@@ -1,14 +1,12 @@
 //! The client's named methods, by topic.
 
-mod cluster;
-mod disputes;
 mod loans;
 mod operator;
 mod platform;
 mod policy;
+mod read;
 mod recall;
 mod review;
-mod voided;
 mod write;
 
 use interlock_record::IdType;

@@ -1,4 +1,4 @@
-//! The state of the node and of the consortium.
+//! The state of the node, of its cluster and of the consortium.
 
 use std::collections::BTreeMap;
 use std::sync::PoisonError;
@@ -8,7 +8,9 @@ use interlock_rules::charter::{Charter, Charters, SignedCharter};
 use interlock_wire::{charter_signature, v1};
 use tonic::Status;
 
-use crate::view::{HeldPage, HeldView, PeersView, StatusView};
+use crate::view::{
+    ClusterView, HeldView, PeersView, StatusView, VoidedPage, VoidedRecordView, time,
+};
 use crate::{Client, Error};
 
 /// How many held records are requested at once when searching for one.
@@ -52,12 +54,55 @@ impl Client {
         self.call(&v1::ListPeersRequest {}).await.map(Into::into)
     }
 
-    /// Lists one page of the records that the breaker holds.
+    /// The cluster as the node sees it.
+    ///
+    /// # Errors
+    /// When the node is in no cluster, refuses or is unavailable.
+    pub async fn cluster_status(&self) -> Result<ClusterView, Error> {
+        self.call(&v1::GetClusterStatusRequest {})
+            .await
+            .map(Into::into)
+    }
+
+    /// Makes the leader hand over to the named node, or else to any standby, and waits until that
+    /// node leads.
+    ///
+    /// # Errors
+    /// When no such node can take over, or the node refuses or is unavailable.
+    pub async fn step_down(&self, to: Option<&str>) -> Result<ClusterView, Error> {
+        let request = v1::StepDownRequest {
+            to: to.unwrap_or_default().to_owned(),
+        };
+        self.call(&request).await.map(Into::into)
+    }
+
+    /// Lists one page of the records that are void if `feed` ends at `after_sequence`.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn list_held(&self, request: v1::ListHeldRequest) -> Result<HeldPage, Error> {
-        self.call(&request).await.map(Into::into)
+    pub async fn list_voided(
+        &self,
+        feed: FeedId,
+        after_sequence: u64,
+    ) -> Result<VoidedPage, Error> {
+        let member = feed.member.to_string();
+        let request = v1::ListVoidedRecordsRequest {
+            member,
+            feed: feed.number.0,
+            after_sequence,
+            with_effect: false,
+        };
+        let page = self.call(&request).await?;
+        let records = page.records.into_iter().map(|record| VoidedRecordView {
+            feed: feed.to_string(),
+            sequence: record.sequence,
+            time: time(record.time),
+            statements: record.statements.into_iter().collect(),
+        });
+        Ok(VoidedPage {
+            records: records.collect(),
+            more: page.more,
+        })
     }
 
     /// Finds one record among those that the breaker holds.
@@ -118,9 +163,12 @@ impl Client {
     pub async fn known_rules(&self) -> Result<KnownRules, Error> {
         let status = self.call(&v1::GetStatusRequest {}).await?;
         let peers = self.call(&v1::ListPeersRequest {}).await?;
-        let peers = peers.peers.into_iter().filter(|peer| peer.newest_rules > 0);
-        let mut newest: BTreeMap<String, u32> =
-            peers.map(|peer| (peer.member, peer.newest_rules)).collect();
+        let mut newest: BTreeMap<String, u32> = peers
+            .peers
+            .into_iter()
+            .filter(|peer| peer.newest_rules > 0)
+            .map(|peer| (peer.member, peer.newest_rules))
+            .collect();
         newest.insert(
             status.member,
             status.cluster_rules.unwrap_or(status.newest_rules),

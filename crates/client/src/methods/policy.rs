@@ -3,24 +3,12 @@
 use interlock_wire::v1;
 use tonic::Status;
 
-use crate::view::{CharterReviewView, PolicyEffectView, PolicyPreviewView};
+use crate::view::{CharterReviewView, PolicyEffectView};
 use crate::{Client, Error};
 
 impl Client {
     /// Reports how measures would change if the policy in this TOML text took effect. `progress` gets
     /// the number of subjects evaluated so far.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn preview_policy(
-        &self,
-        policy: String,
-        progress: impl FnMut(u64),
-    ) -> Result<PolicyPreviewView, Error> {
-        Ok(self.policy_effect(policy, progress).await?.preview)
-    }
-
-    /// As [`Self::preview_policy`], with those who would keep a measure only through `exit_percent`.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
@@ -73,7 +61,7 @@ impl Client {
     }
 }
 
-fn broken(status: Status) -> Error {
+pub(super) fn broken(status: Status) -> Error {
     Error::IncompletePreview(Some(Box::new(status)))
 }
 

@@ -3,6 +3,7 @@
 use interlock_wire::v1;
 
 use super::MAX_SUBJECTS;
+use super::policy::broken;
 use super::write::ensure_key;
 use crate::rpc::PreviewRecall;
 use crate::view::{EffectView, PublishView, RecallView, StatementEffect};
@@ -193,7 +194,7 @@ impl Client {
             .for_recall(request)
             .call(&PreviewRecall(request.clone()))
             .await?;
-        let broken = |status| Error::IncompletePreview(Some(Box::new(status)));
+
         let mut replaced = Vec::new();
         // No timeout: the node may scan many flags between two messages.
         while let Some(part) = stream.message().await.map_err(broken)? {

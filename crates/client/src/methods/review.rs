@@ -1,14 +1,12 @@
 //! The review queue, disputes and the audit log.
 
-use interlock_record::{Digest, hex};
+use interlock_record::{Digest, StatementId, hex};
 use interlock_types::audit::{AuditBroken, AuditChain, AuditHead};
 use interlock_wire::v1;
 use prost_types::Timestamp;
 
 use super::write::ensure_key;
-use crate::view::{
-    ActView, ApprovalPage, AuditPage, AuditVerdict, DisputePage, LocalPage, QueuePage,
-};
+use crate::view::{ActView, AuditVerdict, DisputeView};
 use crate::{Client, Error, Messages};
 
 /// The page size when searching the review queue.
@@ -17,25 +15,6 @@ const QUEUE_PAGE: u32 = 100;
 const CHUNK: u32 = 1_000;
 
 impl Client {
-    /// Lists one page of the measures that await approval. Only the last page can be empty.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn list_queue(&self, request: v1::ListQueueRequest) -> Result<QueuePage, Error> {
-        self.full_page(request).await.map(Into::into)
-    }
-
-    /// Lists one page of the manual actions that wait for a second person.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn list_approvals(
-        &self,
-        request: v1::ListApprovalsRequest,
-    ) -> Result<ApprovalPage, Error> {
-        self.call(&request).await.map(Into::into)
-    }
-
     /// The pending request with this id, with all of its items and its current effect.
     ///
     /// # Errors
@@ -50,23 +29,24 @@ impl Client {
         Ok(found.approvals.into_iter().find(|it| it.id == id))
     }
 
-    /// Lists one page of the manual actions in force.
+    /// The open dispute that covers a live flag, application or loan of this member.
     ///
     /// # Errors
     /// When the node refuses or is unavailable.
-    pub async fn list_local(&self, request: v1::ListLocalRequest) -> Result<LocalPage, Error> {
-        self.full_page(request).await.map(Into::into)
-    }
-
-    /// Lists one page of the open disputes. Only the last page can be empty.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn list_disputes(
-        &self,
-        request: v1::ListDisputesRequest,
-    ) -> Result<DisputePage, Error> {
-        self.full_page(request).await.map(Into::into)
+    pub async fn own_dispute(&self, id: StatementId) -> Result<Option<DisputeView>, Error> {
+        let covers = |it: &v1::OpenDispute| {
+            it.flag == id.0 || it.other_cases.iter().any(|case| case.flag == id.0)
+        };
+        let mut pages = self.pages(v1::ListDisputesRequest {
+            own_only: true,
+            ..Default::default()
+        });
+        while let Some(page) = pages.next().await? {
+            if let Some(found) = page.disputes.into_iter().find(covers) {
+                return Ok(Some(found.into()));
+            }
+        }
+        Ok(None)
     }
 
     /// Reads the look-up log.
@@ -78,14 +58,6 @@ impl Client {
         request: v1::ListLookupsRequest,
     ) -> Result<Messages<v1::ListLookupsResponse>, Error> {
         self.stream(&request).await
-    }
-
-    /// Lists one page of the audit log.
-    ///
-    /// # Errors
-    /// When the node refuses or is unavailable.
-    pub async fn list_audit(&self, request: v1::ListAuditRequest) -> Result<AuditPage, Error> {
-        self.call(&request).await.map(Into::into)
     }
 
     /// Approves a measure in the review queue. `since` may be truncated to the second.

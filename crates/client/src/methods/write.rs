@@ -40,6 +40,11 @@ writes! {
     withdraw(WithdrawRequest) -> PublishView;
     /// Withdraws all of this member's flags that match a selector.
     recall(RecallRequest) -> PublishView;
+    /// Disputes a flag on a borrower's behalf.
+    open_dispute(OpenDisputeRequest) -> PublishView;
+    /// Disputes a borrower's applications or loans, or with `identifiers_of` the latest 128 uses of their
+    /// phones, cards and devices.
+    dispute_activity(DisputeActivityRequest) -> v1::DisputeActivityResponse;
     /// Answers a dispute.
     resolve_dispute(ResolveDisputeRequest) -> PublishView;
     /// Raises or ends the marker of a victim of identity theft.

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{
     ActivityView, BorrowerView, CounterPartView, FlagView, FreshnessView, Hint, LastCheckView,
-    LocalActView, MeasureView, SeenView, SubjectView, TransitionView, time,
+    LocalActView, MeasureView, SeenView, SubjectView, TransitionView, time, views,
 };
 
 /// One subject's decision, the arithmetic behind it, and what people did about it.
@@ -57,20 +57,14 @@ impl From<v1::ExplainResponse> for ExplanationView {
         let mut account = Self {
             at: time(response.at),
             decision: response.decision.unwrap_or_default().into(),
-            flags: response.flags.into_iter().map(Into::into).collect(),
-            measures: response.measures.into_iter().map(Into::into).collect(),
-            transitions: response.transitions.into_iter().map(Into::into).collect(),
-            activities: response.activities.into_iter().map(Into::into).collect(),
+            flags: views(response.flags),
+            measures: views(response.measures),
+            transitions: views(response.transitions),
+            activities: views(response.activities),
             counts: response.counts.map(Into::into),
             counter: response.counter.map(|it| Box::new(it.into())),
             split_evidence: response.split_evidence,
-            local: response
-                .local
-                .unwrap_or_default()
-                .acts
-                .into_iter()
-                .map(Into::into)
-                .collect(),
+            local: views(response.local.unwrap_or_default().acts),
             borrower: response.borrower.unwrap_or_default().into(),
             hints: Vec::new(),
             freshness: response.freshness.unwrap_or_default().into(),

@@ -42,13 +42,11 @@ fn span(duration: Option<Duration>) -> Span {
 
 impl From<v1::ActivityAccount> for ActivityView {
     fn from(account: v1::ActivityAccount) -> Self {
-        let kind = account.kind;
-        let measure = account.measure;
         Self {
-            kind: Term::from_wire(kind),
+            kind: Term::from_wire(account.kind),
             within: span(account.within),
             lenders: account.lenders,
-            measure: Term::from_wire(measure),
+            measure: Term::from_wire(account.measure),
             counted: account.counted,
             until: time(account.until),
         }

@@ -5,7 +5,9 @@ use interlock_wire::v1;
 use interlock_wire::v1::identifier::By;
 use serde::Serialize;
 
-use super::{ActKind, ImportView, LoanStateView, RecallView, Term, UndoPreviewView, time};
+use super::{
+    ActKind, ImportView, LoanStateView, RecallView, Term, UndoPreviewView, some, time, views,
+};
 
 /// A request for approval.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -101,8 +103,8 @@ impl From<v1::PendingChange> for PendingChangeView {
             customers: it.customers,
             reference: it.reference,
             issuer: it.issuer,
-            reason: (it.reason != 0).then(|| Term::from_wire(it.reason)),
-            severity: (it.severity != 0).then(|| Term::from_wire(it.severity)),
+            reason: Term::optional(it.reason),
+            severity: Term::optional(it.severity),
             measure: it.measure.map(Term::from_wire),
             confidence: Some(it.confidence).filter(|percent| *percent != 0),
             from: time(it.from),
@@ -110,13 +112,9 @@ impl From<v1::PendingChange> for PendingChangeView {
             term: it.term,
             loan: it.loan.map(Into::into),
             group: it.group,
-            added_identifiers: it
-                .added_identifiers
-                .into_iter()
-                .map(Term::from_wire)
-                .collect(),
+            added_identifiers: Term::all(&it.added_identifiers),
             new_facts: it.new_facts,
-            notice_ref: (!it.notice_ref.is_empty()).then_some(it.notice_ref),
+            notice_ref: some(it.notice_ref),
         });
         Self {
             act,
@@ -144,11 +142,14 @@ pub struct ApprovalPage {
 impl From<v1::Approval> for ApprovalView {
     fn from(approval: v1::Approval) -> Self {
         let kind = approval.kind().into();
-        let identifiers = approval.borrower.into_iter().flat_map(|it| it.identifiers);
-        let subjects = identifiers.filter_map(|it| match it.by? {
-            By::Tag(tag) => Some(hex(&tag)),
-            By::Value(_) => None,
-        });
+        let subjects = approval
+            .borrower
+            .into_iter()
+            .flat_map(|it| it.identifiers)
+            .filter_map(|it| match it.by? {
+                By::Tag(tag) => Some(hex(&tag)),
+                By::Value(_) => None,
+            });
         Self {
             id: approval.id,
             kind,
@@ -169,9 +170,8 @@ impl From<v1::Approval> for ApprovalView {
 
 impl From<v1::ListApprovalsResponse> for ApprovalPage {
     fn from(page: v1::ListApprovalsResponse) -> Self {
-        let approvals = page.approvals.into_iter().map(Into::into).collect();
         Self {
-            approvals,
+            approvals: views(page.approvals),
             next_page: page.next_page,
             total: page.total,
         }

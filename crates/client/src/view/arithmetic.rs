@@ -2,7 +2,6 @@
 //! changed. `explain` has it from a node and `decision verify` from a file; both show it with this.
 
 use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
-use interlock_rules::policy::Rule;
 use interlock_rules::timeline;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -63,6 +62,14 @@ impl FlagView {
     /// The case number, if there is one in clear text. Other members' flags carry only a digest.
     pub fn case_number(&self) -> Option<&str> {
         Some(self.case_ref.as_str()).filter(|it| !it.is_empty() && !it.starts_with("sha256:"))
+    }
+
+    /// Whether it has expired, or was taken back, replaced or settled.
+    pub const fn has_ended(&self) -> bool {
+        matches!(
+            self.standing,
+            Standing::Expired | Standing::Replaced | Standing::Settled | Standing::TakenBack
+        )
     }
 
     /// Whether it reports a loan's past arrears, which count for attributes but support no measure.
@@ -147,13 +154,21 @@ pub struct Amounts {
 }
 
 impl Amounts {
+    const fn new(points: u64, issuers: u64, peer_permille: u64) -> Self {
+        Self {
+            points,
+            issuers,
+            peer_permille,
+        }
+    }
+
     /// What is left of it when `sums` are taken off.
     const fn beyond(self, sums: Self) -> Self {
-        Self {
-            points: self.points.saturating_sub(sums.points),
-            issuers: self.issuers.saturating_sub(sums.issuers),
-            peer_permille: self.peer_permille.saturating_sub(sums.peer_permille),
-        }
+        Self::new(
+            self.points.saturating_sub(sums.points),
+            self.issuers.saturating_sub(sums.issuers),
+            self.peer_permille.saturating_sub(sums.peer_permille),
+        )
     }
 }
 
@@ -188,30 +203,10 @@ impl From<v1::FlagAccount> for FlagView {
 
 impl From<v1::MeasureAccount> for MeasureView {
     fn from(account: v1::MeasureAccount) -> Self {
-        let v1::MeasureAccount {
-            points,
-            issuers,
-            peer_permille,
-            ..
-        } = account;
-        let sums = Amounts {
-            points,
-            issuers,
-            peer_permille,
-        };
+        let sums = Amounts::new(account.points, account.issuers, account.peer_permille);
 
         let rule = |rule: &v1::RuleAccount| {
-            let v1::RuleAccount {
-                points,
-                issuers,
-                peer_permille,
-                ..
-            } = *rule;
-            let needs = Amounts {
-                points,
-                issuers,
-                peer_permille,
-            };
+            let needs = Amounts::new(rule.points, rule.issuers, rule.peer_permille);
             RuleView {
                 needs,
                 exit_points: rule.exit_points,
@@ -232,30 +227,11 @@ impl From<v1::MeasureAccount> for MeasureView {
 
 impl From<&timeline::MeasureScore> for MeasureView {
     fn from(account: &timeline::MeasureScore) -> Self {
-        let timeline::MeasureScore {
-            points,
-            issuers,
-            peer_permille,
-            ..
-        } = *account;
-        let sums = Amounts {
-            points,
-            issuers,
-            peer_permille,
-        };
+        let sums = Amounts::new(account.points, account.issuers, account.peer_permille);
 
         let rule = |account: &timeline::RuleEvaluation| {
-            let Rule {
-                points,
-                issuers,
-                peer_permille,
-                ..
-            } = account.rule;
-            let needs = Amounts {
-                points,
-                issuers,
-                peer_permille,
-            };
+            let rule = account.rule;
+            let needs = Amounts::new(rule.points, rule.issuers, rule.peer_permille);
             RuleView {
                 needs,
                 exit_points: account.exit_points,

@@ -5,8 +5,7 @@ use interlock_rules::charter::KeyChange;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::policy::move_views;
-use super::{DiagnosticView, MoveView, ReadinessView, time};
+use super::{DiagnosticView, MoveView, ReadinessView, time, views};
 
 /// What would follow if a draft were applied now, and nothing else happened.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -178,14 +177,14 @@ impl From<v1::CharterReview> for CharterReviewView {
             now: review.now.unwrap_or_default().into(),
             effective: review.effective.unwrap_or_default().into(),
             after_notice: review.after_notice.unwrap_or_default().into(),
-            borrowers: move_views(review.borrowers),
-            borrowers_kept: move_views(review.borrowers_kept),
+            borrowers: views(review.borrowers),
+            borrowers_kept: views(review.borrowers_kept),
             if_effective_today: review.if_effective_today.map(|it| PolicyTodayView {
                 customers: it.customers.unwrap_or_default().into(),
-                borrowers: move_views(it.borrowers),
-                borrowers_kept: move_views(it.borrowers_kept),
+                borrowers: views(it.borrowers),
+                borrowers_kept: views(it.borrowers_kept),
             }),
-            caveats: review.caveats.into_iter().map(Into::into).collect(),
+            caveats: views(review.caveats),
             readiness: review.readiness.unwrap_or_default().into(),
         }
     }
@@ -195,10 +194,10 @@ impl From<v1::CustomerEffect> for CustomerEffectView {
     fn from(effect: v1::CustomerEffect) -> Self {
         Self {
             at: time(effect.at),
-            moves: move_views(effect.moves),
-            braked: move_views(effect.braked),
-            unconfirmed: move_views(effect.unconfirmed),
-            kept: move_views(effect.kept),
+            moves: views(effect.moves),
+            braked: views(effect.braked),
+            unconfirmed: views(effect.unconfirmed),
+            kept: views(effect.kept),
             brake_engaged: effect.brake_engaged,
             brake_engaged_without: effect.brake_engaged_without,
         }

@@ -6,7 +6,7 @@ use interlock_record::hex;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::some;
+use super::{some, views};
 
 /// A node registers every second. After this long, it counts as absent.
 const ABSENT_AFTER: Duration = Duration::from_secs(10);
@@ -70,11 +70,10 @@ pub struct ClusterNodeView {
 impl ClusterView {
     /// The running nodes that could take over from the leader.
     pub fn eligible_standbys(&self) -> impl Iterator<Item = &ClusterNodeView> {
-        let standbys = self
-            .nodes
+        self.nodes
             .iter()
-            .filter(|node| Some(&node.name) != self.leader.as_ref());
-        standbys.filter(|node| node.eligible && !node.is_absent())
+            .filter(|node| Some(&node.name) != self.leader.as_ref())
+            .filter(|node| node.eligible && !node.is_absent())
     }
 }
 
@@ -105,7 +104,7 @@ impl From<v1::ClusterStatus> for ClusterView {
             synchronous_replication: status.synchronous_replication,
             diverged: some(status.diverged),
             settings_differ: status.settings_differ,
-            nodes: status.nodes.into_iter().map(Into::into).collect(),
+            nodes: views(status.nodes),
             problems: status.problems,
             awaited_nodes: status.awaited_nodes,
             snapshot_age: status.snapshot_age,

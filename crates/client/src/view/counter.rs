@@ -4,7 +4,7 @@ use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ActivityView, ReadinessView, SeenView, Term, some, time};
+use super::{ActivityView, ReadinessView, SeenView, Term, some, time, views};
 
 /// How many other people have used a phone, card or device in applications at any member.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -179,7 +179,7 @@ impl From<v1::LastCheck> for LastCheckView {
             drawdown: check.drawdown,
             measure: Term::from_wire(check.measure),
             seen: check.counts.map(Into::into),
-            activities: check.activities.into_iter().map(Into::into).collect(),
+            activities: views(check.activities),
             shared_identifiers: check.shared_identifiers.into_iter().map(shared).collect(),
         }
     }
@@ -191,12 +191,8 @@ impl From<v1::CheckReasons> for CheckReasonsView {
             at: time(reasons.at),
             drawdown: reasons.drawdown,
             degraded: reasons.degraded,
-            activities: reasons.activities.into_iter().map(Into::into).collect(),
-            shared_id_types: reasons
-                .shared_id_types
-                .into_iter()
-                .map(Term::from_wire)
-                .collect(),
+            activities: views(reasons.activities),
+            shared_id_types: Term::all(&reasons.shared_id_types),
         }
     }
 }

@@ -4,10 +4,9 @@ use interlock_record::{Measure, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::clock::ClockView;
 use super::{
-    AppliedBecause, Attributes, DecisionChange, DiagnosticView, EndedBecause, ReadinessView, Scope,
-    Term, ids, time,
+    AppliedBecause, Attributes, ClockView, DecisionChange, DiagnosticView, EndedBecause,
+    ReadinessView, Scope, Term, ids, some, time, views,
 };
 
 /// A measure, announced and in force.
@@ -249,7 +248,7 @@ impl From<v1::SubjectDecision> for SubjectView {
             warning_diagnostic: DiagnosticView::from_wire(decision.warning_diagnostic),
             problem: decision.problem,
             problem_diagnostic: DiagnosticView::from_wire(decision.problem_diagnostic),
-            customers: decision.customers.into_iter().map(Into::into).collect(),
+            customers: views(decision.customers),
         }
     }
 }
@@ -277,15 +276,10 @@ impl From<v1::Freshness> for FreshnessView {
 
 impl From<v1::UnreadableCharter> for UnreadableCharterView {
     fn from(charter: v1::UnreadableCharter) -> Self {
-        let v1::UnreadableCharter {
-            version,
-            rules,
-            issued_at,
-        } = charter;
         Self {
-            version,
-            rules,
-            issued_at: time(issued_at),
+            version: charter.version,
+            rules: charter.rules,
+            issued_at: time(charter.issued_at),
         }
     }
 }
@@ -321,7 +315,7 @@ impl From<v1::DecisionEvent> for EventView {
                 .then(|| event.applied_because().into()),
             simulated: event.simulated,
             ended: event.ended.map(Into::into),
-            customers: event.customers.into_iter().map(Into::into).collect(),
+            customers: views(event.customers),
         }
     }
 }
@@ -331,7 +325,7 @@ impl From<v1::Ending> for EndingView {
         Self {
             measure: Term::from_wire(ending.measure),
             because: ending.because().into(),
-            flag: (!ending.flag.is_empty()).then(|| hex(&ending.flag)),
+            flag: some(hex(&ending.flag)),
             since: time(ending.since),
             at: time(ending.at),
         }

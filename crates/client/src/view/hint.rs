@@ -125,12 +125,10 @@ impl Hint {
                 until: consortium.effective_until,
             });
         }
-        if (&own.announced, &own.effective) != (&consortium.announced, &consortium.effective) {
-            let announced = own.announced;
-            let effective = own.effective;
+        if (own.announced, own.effective) != (consortium.announced, consortium.effective) {
             hints.push(Self::OwnDecision {
-                announced,
-                effective,
+                announced: own.announced,
+                effective: own.effective,
             });
         }
 
@@ -185,10 +183,7 @@ impl Hint {
         let disputed = (1u32..)
             .zip(&account.flags)
             .filter(|(_, it)| it.dispute_deadline.is_some());
-        let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, flag)| {
-            use Standing::{Expired, Replaced, Settled, TakenBack};
-            matches!(flag.standing, Expired | Replaced | Settled | TakenBack)
-        });
+        let (ended, live): (Vec<_>, Vec<_>) = disputed.partition(|(_, flag)| flag.has_ended());
 
         let disputes = &account.borrower.disputes;
         // The borrower's list omits copies, and says which disputes are moot.
@@ -212,14 +207,16 @@ impl Hint {
             .chain(ended)
             .collect();
         named.sort_by_key(|(number, _)| *number);
-        let hints = named.into_iter().filter_map(|(number, flag)| {
-            Some(Self::Disputed {
-                flag: number,
-                issuer: flag.issuer.clone(),
-                deadline: flag.dispute_deadline?,
+        named
+            .into_iter()
+            .filter_map(|(number, flag)| {
+                Some(Self::Disputed {
+                    flag: number,
+                    issuer: flag.issuer.clone(),
+                    deadline: flag.dispute_deadline?,
+                })
             })
-        });
-        hints.collect()
+            .collect()
     }
 
     fn about_flags(account: &ExplanationView) -> Vec<Self> {
@@ -227,8 +224,9 @@ impl Hint {
         // Counted per tag, because a loan has a flag under each document. Ordered by the name of the reason.
         let mut cases = BTreeMap::new();
         for flag in account.flags.iter().filter(|flag| flag.points > 0) {
-            let entry = cases.entry((&flag.issuer, flag.reason.name()));
-            let (_, by_tag) = entry.or_insert((flag.reason, BTreeMap::new()));
+            let (_, by_tag) = cases
+                .entry((&flag.issuer, flag.reason.name()))
+                .or_insert((flag.reason, BTreeMap::new()));
             *by_tag.entry(&flag.subject).or_insert(0) += 1;
         }
         for ((issuer, _), (reason, by_tag)) in cases {

@@ -133,22 +133,13 @@ impl From<v1::ImportFile> for ImportFileView {
 
 impl From<v1::PreviewUndoResponse> for UndoPreviewView {
     fn from(preview: v1::PreviewUndoResponse) -> Self {
-        let v1::PreviewUndoResponse {
-            items,
-            restored_flags,
-            partial,
-            kept,
-            over_quota,
-            ..
-        } = preview;
-        let measures = (!preview.measures_hidden).then(|| measures(&preview.measures));
         Self {
-            items,
-            restored_flags,
-            measures,
-            partial,
-            kept,
-            over_quota,
+            items: preview.items,
+            restored_flags: preview.restored_flags,
+            measures: (!preview.measures_hidden).then(|| measures(&preview.measures)),
+            partial: preview.partial,
+            kept: preview.kept,
+            over_quota: preview.over_quota,
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{
     DerivedKind, DiagnosticView, FlagView, LoanAbsenceView, LoanResult, LoanStandingView,
-    LoanStatus, Term, some, time,
+    LoanStatus, Term, some, time, views,
 };
 
 /// The outcome of one loan report.
@@ -112,8 +112,8 @@ impl LoanOutcomeView {
                 result,
                 why: some(outcome.why),
                 why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
-                diagnostics: outcome.diagnostics.into_iter().map(Into::into).collect(),
-                statements: outcome.statements.into_iter().map(Into::into).collect(),
+                diagnostics: views(outcome.diagnostics),
+                statements: views(outcome.statements),
                 before: has_measures.then(|| Term::from_wire(outcome.before)),
                 after: has_measures.then(|| Term::from_wire(outcome.after)),
                 borrower_corrected: outcome.borrower_corrected,
@@ -129,8 +129,8 @@ impl From<v1::DerivedStatement> for DerivedView {
         Self {
             kind: derived.kind().into(),
             statement: some(hex(&derived.statement)),
-            severity: (derived.severity != 0).then(|| Term::from_wire(derived.severity)),
-            cause: (derived.cause != 0).then(|| Term::from_wire(derived.cause)),
+            severity: Term::optional(derived.severity),
+            cause: Term::optional(derived.cause),
             history: derived.history,
         }
     }
@@ -145,13 +145,13 @@ impl From<v1::Loan> for LoanView {
             days_overdue: loan.days_overdue,
             applied_measure: Term::from_wire(loan.applied_measure),
             subject: some(hex(&loan.subject)),
-            id_type: (loan.id_type != 0).then(|| Term::from_wire(loan.id_type)),
+            id_type: Term::optional(loan.id_type),
             granted_at: time(loan.granted_at),
             running: loan.running,
             flag: loan.flag.map(Into::into),
             reported_at: time(loan.reported_at),
             expires_at: time(loan.expires_at),
-            history: loan.history.into_iter().map(Into::into).collect(),
+            history: views(loan.history),
             standing: loan.standing.map(Into::into),
             absence: loan.absence.map(Into::into),
         }

@@ -5,7 +5,7 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{DiagnosticView, some, time};
+use super::{DiagnosticView, some, time, views};
 use crate::Error;
 
 /// The outcome of a complete list. Unless it is `finished`, it has made no loan absent and has ended none.
@@ -123,7 +123,7 @@ impl From<v1::ListOutcome> for ListView {
             ended: list.ended,
             loans: loans.collect(),
             why: some(list.why),
-            diagnostics: list.diagnostics.into_iter().map(Into::into).collect(),
+            diagnostics: views(list.diagnostics),
         }
     }
 }

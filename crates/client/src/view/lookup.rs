@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::{
     ActivityView, Attributes, FreshnessView, SeenView, SharedIdentifierView, SubjectView, Term,
+    some, views,
 };
 
 /// The answer to a look-up.
@@ -71,8 +72,8 @@ pub struct ApplicationView {
 impl From<v1::LookupResponse> for LookupView {
     fn from(answer: v1::LookupResponse) -> Self {
         Self {
-            decisions: answer.decisions.into_iter().map(Into::into).collect(),
-            applicants: answer.applicants.into_iter().map(Into::into).collect(),
+            decisions: views(answer.decisions),
+            applicants: views(answer.applicants),
             freshness: answer.freshness.unwrap_or_default().into(),
             cursor: answer.cursor,
         }
@@ -84,7 +85,7 @@ impl From<v1::ApplicantDecision> for ApplicantView {
         Self {
             apply: Term::from_wire(answer.apply),
             decided_by: answer.decided_by.map(|index| index as usize),
-            identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
+            identifiers: views(answer.identifiers),
             complete: answer.complete,
             verify_identity: answer.verify_identity,
             attributes: answer.attributes.map(|it| Box::new(it.into())),
@@ -98,22 +99,18 @@ impl From<v1::CheckApplicationResponse> for ApplicationView {
             applicant: ApplicantView {
                 apply: Term::from_wire(answer.apply),
                 decided_by: answer.decided_by.map(|index| index as usize),
-                identifiers: answer.identifiers.into_iter().map(Into::into).collect(),
+                identifiers: views(answer.identifiers),
                 complete: answer.complete,
                 verify_identity: answer.verify_identity,
                 attributes: answer.attributes.map(|it| Box::new(it.into())),
             },
             counts: (!answer.counts_unknown).then(|| answer.counts.unwrap_or_default().into()),
-            activities: answer.activities.into_iter().map(Into::into).collect(),
-            shared_identifiers: answer
-                .shared_identifiers
-                .into_iter()
-                .map(Into::into)
-                .collect(),
+            activities: views(answer.activities),
+            shared_identifiers: views(answer.shared_identifiers),
             activity: hex(&answer.activity),
             known: answer.known,
             recorded: answer.recorded.unwrap_or_default(),
-            not_recorded_reason: Some(answer.not_recorded_reason).filter(|it| !it.is_empty()),
+            not_recorded_reason: some(answer.not_recorded_reason),
             freshness: answer.freshness.unwrap_or_default().into(),
         }
     }

@@ -8,7 +8,6 @@ mod approval;
 mod arithmetic;
 mod attributes;
 mod charter_review;
-mod clock;
 mod cluster;
 mod counter;
 mod decision;
@@ -30,10 +29,8 @@ mod periods;
 mod policy;
 mod publish;
 mod readiness;
-mod recall;
 mod review;
 mod storage;
-mod voided;
 mod watch;
 
 use interlock_record::{Time, hex};
@@ -52,7 +49,6 @@ pub use charter_review::{
     BrakeOutlook, CharterReviewView, CustomerEffectView, PolicyTodayView, ReviewCaveatView,
     VoidedFeedView,
 };
-pub use clock::ClockView;
 pub use cluster::{ClusterNodeView, ClusterView};
 pub use counter::{
     CheckReasonsView, CounterPartView, LastCheckView, SharedCountsView, SharedIdentifierView,
@@ -63,7 +59,10 @@ pub use decision::{
     TransitionView, UnreadableCharterView,
 };
 pub use diagnostic::DiagnosticView;
-pub use effect::{ApprovedEffect, EffectView, EffectWarningView, InvalidEffect, WithEffect};
+pub use effect::{
+    ApprovedEffect, ChangeView, EffectView, EffectWarningView, InvalidEffect, RecallView,
+    WithEffect,
+};
 pub use enums::{
     ActKind, AppliedBecause, ClockState, DecisionChange, DegradedReason, DerivedKind, DiskState,
     EndedBecause, ImportKind, ImportState, LoanResult, LoanStatus, PeerBudget, PeerStanding, Scope,
@@ -87,26 +86,29 @@ pub use operator::{
     BrakeView, CounterStatusView, CustomersView, HeadView, MissingHeadView, StatusView, SubjectsAt,
 };
 pub use pages::{
-    AuditPage, CustomerPage, CustomerView, DisputePage, FlagPage, HeldPage, HeldView, LocalPage,
-    QueuePage,
+    CustomerPage, CustomerView, DisputePage, FlagPage, HeldPage, HeldView, LocalPage, QueuePage,
+    VoidedPage, VoidedRecordView,
 };
 pub use peers::{PeerView, PeersView, RefusalView};
 pub use periods::group_periods;
 pub use policy::{MoveTotals, MoveView, PolicyEffectView, PolicyPreviewView};
 pub use publish::{OutcomeView, PublishView, QuotaView};
-pub use readiness::ReadinessView;
-pub use recall::{ChangeView, RecallView};
+pub use readiness::{ClockView, ReadinessView};
 pub use review::{
     ActView, AuditVerdict, AuditView, DisputeView, FlaggedCaseView, LocalActView, LocalView,
     QueueView,
 };
 pub use storage::{DiskView, LossView};
-pub use voided::{VoidedPage, VoidedRecordView};
 pub use watch::{Update, is_statement_entry};
 
 /// The time in a message, if it is set and in range.
 pub fn time(at: Option<Timestamp>) -> Option<Time> {
     interlock_wire::time(&at?).ok()
+}
+
+/// The view of each message.
+pub fn views<M, V: From<M>>(messages: Vec<M>) -> Vec<V> {
+    messages.into_iter().map(V::from).collect()
 }
 
 /// Small hexadecimal digits of each id.

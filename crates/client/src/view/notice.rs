@@ -1,11 +1,12 @@
 //! What a borrower may be told.
 
-use interlock_record::{IdType, Measure, Outcome, Reason, Time};
+use interlock_record::{IdType, Measure, Outcome, Reason, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
 use super::{
-    AppliedBecause, CheckReasonsView, DiagnosticView, EndingView, ReadinessView, Term, ids, time,
+    AppliedBecause, CheckReasonsView, DiagnosticView, EndingView, ReadinessView, Term, ids, some,
+    time, views,
 };
 
 /// What a borrower may be told.
@@ -169,14 +170,15 @@ pub struct ReporterView {
     pub contact: String,
 }
 
+impl From<v1::Reporter> for ReporterView {
+    fn from(v1::Reporter { name, contact, .. }: v1::Reporter) -> Self {
+        Self { name, contact }
+    }
+}
+
 impl From<v1::BorrowerPart> for BorrowerView {
     fn from(part: v1::BorrowerPart) -> Self {
         let because = part.because().into();
-        let reporter = |it: v1::Reporter| ReporterView {
-            name: it.name,
-            contact: it.contact,
-        };
-        let shared = |id_type| (id_type != 0).then(|| Term::from_wire(id_type));
 
         let reason = |reason: v1::PrincipalReason| PrincipalReasonView {
             reason: Term::from_wire(reason.reason),
@@ -185,27 +187,23 @@ impl From<v1::BorrowerPart> for BorrowerView {
             earlier_arrears: time(reason.earlier_arrears),
             last_reported: time(reason.last_reported),
             disputable: reason.disputable,
-            shared_id_types: reason
-                .shared_id_types
-                .into_iter()
-                .map(Term::from_wire)
-                .collect(),
-            reporters: reason.reporters.into_iter().map(reporter).collect(),
+            shared_id_types: Term::all(&reason.shared_id_types),
+            reporters: views(reason.reporters),
         };
 
         let dispute = |it: v1::BorrowerDispute| BorrowerDisputeView {
-            reason: (it.reason != 0).then(|| Term::from_wire(it.reason)),
-            reporter: it.reporter.map(reporter),
+            reason: Term::optional(it.reason),
+            reporter: it.reporter.map(Into::into),
             case_ref: it.case_ref,
             since: time(it.since),
             deadline: time(it.deadline),
             closed_at: time(it.closed_at),
-            outcome: (it.outcome != 0).then(|| Term::from_wire(it.outcome)),
+            outcome: Term::optional(it.outcome),
             rests_until: time(it.rests_until),
             activities: it.activities,
-            flag: ids(&[it.flag]).pop().filter(|id| !id.is_empty()),
+            flag: some(hex(&it.flag)),
             reported_at: time(it.reported_at),
-            shared_id_type: shared(it.shared_id_type),
+            shared_id_type: Term::optional(it.shared_id_type),
             moot: it.moot,
             reported_again_at: time(it.reported_again_at),
             similar_report_at: time(it.similar_report_at),
@@ -240,13 +238,13 @@ impl From<v1::BorrowerPart> for BorrowerView {
             own_measure: part.own_measure.map(Term::from_wire),
             scored_history: part.scored_history.map(|it| ScoredHistoryView {
                 last_overdue: time(it.last_overdue),
-                reporters: it.reporters.into_iter().map(reporter).collect(),
+                reporters: views(it.reporters),
                 has_activity: it.has_activity,
             }),
             protection: part.protection.map(|it| ProtectionView {
                 until: time(it.until),
-                shared_id_type: shared(it.shared_id_type),
-                reporters: it.reporters.into_iter().map(reporter).collect(),
+                shared_id_type: Term::optional(it.shared_id_type),
+                reporters: views(it.reporters),
             }),
         }
     }
@@ -275,23 +273,13 @@ pub struct Notice {
 
 impl From<v1::GetNoticeResponse> for Notice {
     fn from(notice: v1::GetNoticeResponse) -> Self {
-        let v1::GetNoticeResponse {
-            text,
-            borrower,
-            time_zone,
-            warning,
-            diagnostics,
-            readiness,
-            ..
-        } = notice;
-        let readiness = readiness.map(Into::into);
         Self {
-            view: borrower.unwrap_or_default().into(),
-            text,
-            time_zone,
-            warning,
-            diagnostics: diagnostics.into_iter().map(Into::into).collect(),
-            readiness,
+            view: notice.borrower.unwrap_or_default().into(),
+            text: notice.text,
+            time_zone: notice.time_zone,
+            warning: notice.warning,
+            diagnostics: views(notice.diagnostics),
+            readiness: notice.readiness.map(Into::into),
         }
     }
 }

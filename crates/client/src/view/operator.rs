@@ -4,11 +4,10 @@ use interlock_record::{Measure, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::clock::ClockView;
 use super::cluster::ClusterView;
 use super::{
-    DiagnosticView, DiskView, LossView, QuotaView, ReadinessView, Term, UnreadableCharterView, ids,
-    some, time,
+    ClockView, DiagnosticView, DiskView, LossView, QuotaView, ReadinessView, Term,
+    UnreadableCharterView, ids, some, time,
 };
 
 /// How the node is.

@@ -1,10 +1,12 @@
 //! Pages of lists.
 
-use interlock_record::{Time, hex};
+use std::collections::BTreeMap;
+
+use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{AuditView, DisputeView, FlagView, LocalView, QueueView, ids, time};
+use super::{DisputeView, FlagView, LocalView, QueueView, ids, time, views};
 
 /// One page of this member's flags.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -26,7 +28,7 @@ pub struct FlagPage {
 impl From<v1::ListFlagsResponse> for FlagPage {
     fn from(page: v1::ListFlagsResponse) -> Self {
         Self {
-            flags: page.flags.into_iter().map(Into::into).collect(),
+            flags: views(page.flags),
             more: page.more,
             next_page: page.next_page_token,
             feed_ended: page.feed_ended,
@@ -49,7 +51,7 @@ pub struct QueuePage {
 impl From<v1::ListQueueResponse> for QueuePage {
     fn from(page: v1::ListQueueResponse) -> Self {
         Self {
-            items: page.items.into_iter().map(Into::into).collect(),
+            items: views(page.items),
             next_page: page.next_page,
             as_of: time(page.as_of),
         }
@@ -68,7 +70,7 @@ pub struct LocalPage {
 impl From<v1::ListLocalResponse> for LocalPage {
     fn from(page: v1::ListLocalResponse) -> Self {
         Self {
-            subjects: page.subjects.into_iter().map(Into::into).collect(),
+            subjects: views(page.subjects),
             next_page: page.next_page,
         }
     }
@@ -88,30 +90,9 @@ pub struct DisputePage {
 impl From<v1::ListDisputesResponse> for DisputePage {
     fn from(page: v1::ListDisputesResponse) -> Self {
         Self {
-            disputes: page.disputes.into_iter().map(Into::into).collect(),
+            disputes: views(page.disputes),
             next_page: page.next_page,
             as_of: time(page.as_of),
-        }
-    }
-}
-
-/// One page of the audit log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct AuditPage {
-    /// The entries on this page.
-    pub entries: Vec<AuditView>,
-    /// The number of the log's last entry.
-    pub head_number: u64,
-    /// The hash of the log's last entry.
-    pub head_hash: String,
-}
-
-impl From<v1::ListAuditResponse> for AuditPage {
-    fn from(page: v1::ListAuditResponse) -> Self {
-        Self {
-            entries: page.entries.into_iter().map(Into::into).collect(),
-            head_number: page.head_number,
-            head_hash: hex(&page.head_hash),
         }
     }
 }
@@ -131,7 +112,7 @@ pub struct HeldPage {
 impl From<v1::ListHeldResponse> for HeldPage {
     fn from(page: v1::ListHeldResponse) -> Self {
         Self {
-            records: page.records.into_iter().map(Into::into).collect(),
+            records: views(page.records),
             more: page.more,
             next_page: page.next_page_token,
         }
@@ -150,7 +131,7 @@ pub struct CustomerPage {
 impl From<v1::ListCustomersResponse> for CustomerPage {
     fn from(page: v1::ListCustomersResponse) -> Self {
         Self {
-            customers: page.customers.into_iter().map(Into::into).collect(),
+            customers: views(page.customers),
             next_page: page.next_page_token,
         }
     }
@@ -210,4 +191,26 @@ impl From<v1::KnownCustomer> for CustomerView {
             tags: ids(&customer.tags),
         }
     }
+}
+
+/// A page of voided records.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+pub struct VoidedPage {
+    /// The records, in order.
+    pub records: Vec<VoidedRecordView>,
+    /// Whether more may follow the last one.
+    pub more: bool,
+}
+
+/// A record after the end of its feed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct VoidedRecordView {
+    /// `MEMBER/FEED`.
+    pub feed: String,
+    /// Its sequence number.
+    pub sequence: u64,
+    /// When it was signed.
+    pub time: Option<Time>,
+    /// The number of statements of each kind.
+    pub statements: BTreeMap<String, u32>,
 }

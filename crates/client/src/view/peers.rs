@@ -4,7 +4,7 @@ use interlock_record::Time;
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{DiagnosticView, PeerBudget, PeerStanding, Withholding, some, time};
+use super::{DiagnosticView, PeerBudget, PeerStanding, Withholding, some, time, views};
 
 /// Whom the node hears.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -121,14 +121,14 @@ impl From<v1::Peer> for PeerView {
             overdrawn: some(peer.overdrawn).map(Into::into),
             pauses: peer.pauses,
             shut_outs: peer.shut_outs,
-            refused: peer.refused.into_iter().map(Into::into).collect(),
+            refused: views(peer.refused),
             lag_records: peer.lag_records,
             lag_since: time(peer.lag_since),
             lag_seconds: peer.lag_seconds,
             lag_feed: some(peer.lag_feed),
             undelivered_pulls: peer.undelivered_pulls,
             hidden_feeds: peer.hidden_feeds,
-            withholds: peer.withholds.into_iter().map(Into::into).collect(),
+            withholds: views(peer.withholds),
             has_left: peer.has_left,
             callback_feeds: peer.callback_feeds,
             heard_by_callback: peer.heard_by_callback,
@@ -145,8 +145,8 @@ impl From<v1::Peer> for PeerView {
 impl From<v1::ListPeersResponse> for PeersView {
     fn from(response: v1::ListPeersResponse) -> Self {
         Self {
-            peers: response.peers.into_iter().map(Into::into).collect(),
-            refusals: response.refusals.into_iter().map(Into::into).collect(),
+            peers: views(response.peers),
+            refusals: views(response.refusals),
             charter_rules: response.charter_rules,
         }
     }

@@ -45,18 +45,17 @@ pub fn group_periods<T>(items: &[T], flag: impl Fn(&T) -> &FlagView) -> Vec<Vec<
 }
 
 fn is_repeat(previous: &FlagView, next: &FlagView) -> bool {
-    use Standing::{Expired, Replaced, Settled, TakenBack};
     // History flags never counted, so it makes no difference which of them was signed last.
     let standing = |it: &FlagView| {
         if it.is_history() {
-            Expired
+            Standing::Expired
         } else {
             it.standing
         }
     };
     let state = |it: &FlagView| (it.severity, standing(it), it.cured, it.dispute_deadline);
     let times = previous.observed_at.zip(next.observed_at);
-    matches!(next.standing, Expired | Replaced | Settled | TakenBack)
+    next.has_ended()
         && state(previous) == state(next)
         && times.is_some_and(|(a, b)| a.max(b).since(a.min(b)) <= MAX_GAP)
 }

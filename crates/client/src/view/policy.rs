@@ -6,7 +6,7 @@ use interlock_record::{Measure, Time};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{ReadinessView, ReviewCaveatView, Term, time};
+use super::{ReadinessView, ReviewCaveatView, Term, time, views};
 
 /// How the consortium's measures would change under a proposed policy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -81,40 +81,30 @@ impl MoveTotals {
     }
 }
 
-pub(super) fn move_views(moves: Vec<v1::PolicyMove>) -> Vec<MoveView> {
-    let view = |v1::PolicyMove {
-                    from,
-                    to,
-                    count,
-                    examples,
-                }| MoveView {
-        from: Term::from_wire(from),
-        to: Term::from_wire(to),
-        count,
-        examples,
-    };
-    moves.into_iter().map(view).collect()
-}
-
-impl From<v1::PreviewPolicyResponse> for PolicyEffectView {
-    fn from(mut last: v1::PreviewPolicyResponse) -> Self {
+impl From<v1::PolicyMove> for MoveView {
+    fn from(it: v1::PolicyMove) -> Self {
         Self {
-            borrowers_kept: move_views(std::mem::take(&mut last.borrowers_kept)),
-            customers_kept: move_views(std::mem::take(&mut last.customers_kept)),
-            caveats: last.caveats.drain(..).map(Into::into).collect(),
-            preview: last.into(),
+            from: Term::from_wire(it.from),
+            to: Term::from_wire(it.to),
+            count: it.count,
+            examples: it.examples,
         }
     }
 }
 
-impl From<v1::PreviewPolicyResponse> for PolicyPreviewView {
+impl From<v1::PreviewPolicyResponse> for PolicyEffectView {
     fn from(last: v1::PreviewPolicyResponse) -> Self {
         Self {
-            at: time(last.at),
-            subjects: last.subjects,
-            borrowers: move_views(last.borrowers),
-            customers: move_views(last.customers),
-            readiness: last.readiness.unwrap_or_default().into(),
+            preview: PolicyPreviewView {
+                at: time(last.at),
+                subjects: last.subjects,
+                borrowers: views(last.borrowers),
+                customers: views(last.customers),
+                readiness: last.readiness.unwrap_or_default().into(),
+            },
+            borrowers_kept: views(last.borrowers_kept),
+            customers_kept: views(last.customers_kept),
+            caveats: views(last.caveats),
         }
     }
 }

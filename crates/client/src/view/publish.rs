@@ -4,7 +4,7 @@ use interlock_record::{DisputeGround, Measure, Span, Time, hex};
 use interlock_wire::v1;
 use serde::Serialize;
 
-use super::{DiagnosticView, FlaggedCaseView, StatementEffect, Term, ids, time};
+use super::{DiagnosticView, FlaggedCaseView, StatementEffect, Term, ids, some, time, views};
 
 /// An accepted write.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -86,10 +86,10 @@ impl From<v1::StatementOutcome> for OutcomeView {
     fn from(outcome: v1::StatementOutcome) -> Self {
         Self {
             effect: outcome.effect().into(),
-            ground: (outcome.ground != 0).then(|| Term::from_wire(outcome.ground)),
+            ground: Term::optional(outcome.ground),
             not_opened: outcome.not_opened,
-            other_cases: outcome.other_cases.into_iter().map(Into::into).collect(),
-            stands: (!outcome.stands.is_empty()).then(|| hex(&outcome.stands)),
+            other_cases: views(outcome.other_cases),
+            stands: some(hex(&outcome.stands)),
             before: Term::from_wire(outcome.before),
             after: Term::from_wire(outcome.after),
             in_force_at: time(outcome.in_force_at),
@@ -99,7 +99,7 @@ impl From<v1::StatementOutcome> for OutcomeView {
             open_cases: outcome.open_cases,
             why: outcome.why,
             why_diagnostic: DiagnosticView::from_wire(outcome.why_diagnostic),
-            diagnostics: outcome.diagnostics.into_iter().map(Into::into).collect(),
+            diagnostics: views(outcome.diagnostics),
         }
     }
 }
@@ -135,7 +135,7 @@ impl From<v1::PublishResponse> for PublishView {
             sequence: response.sequence,
             repeated_request: response.repeated_request,
             simulated: response.simulated,
-            outcomes: response.outcomes.into_iter().map(Into::into).collect(),
+            outcomes: views(response.outcomes),
             quota: response.quota.map(Into::into),
         }
     }

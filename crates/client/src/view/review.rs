@@ -6,7 +6,7 @@ use interlock_record::{DisputeGround, IdType, Measure, Reason, Time, hex};
 use interlock_wire::v1;
 use serde::{Serialize, Serializer};
 
-use super::{ActKind, FlagView, SubjectView, Term, time};
+use super::{ActKind, FlagView, SubjectView, Term, some, time, views};
 
 /// A measure that waits for a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -192,6 +192,12 @@ pub struct AuditView {
     /// A customer's new group.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
+    /// The references of the customers that it is about.
+    #[serde(skip)]
+    pub customers: Vec<String>,
+    /// Who approved the request.
+    #[serde(skip)]
+    pub approved_by: Option<String>,
 }
 
 impl From<v1::QueueItem> for QueueView {
@@ -202,7 +208,7 @@ impl From<v1::QueueItem> for QueueView {
             since: time(item.since),
             effective: Term::from_wire(item.effective),
             apply: Term::from_wire(item.apply),
-            flags: item.flags.into_iter().map(Into::into).collect(),
+            flags: views(item.flags),
             flag_count: item.flag_count,
             customers: item
                 .customers
@@ -228,7 +234,7 @@ impl From<v1::LocalPart> for LocalView {
     fn from(part: v1::LocalPart) -> Self {
         Self {
             subject: hex(&part.subject),
-            acts: part.acts.into_iter().map(Into::into).collect(),
+            acts: views(part.acts),
         }
     }
 }
@@ -253,18 +259,17 @@ impl From<v1::OpenDispute> for DisputeView {
         Self {
             subject: hex(&dispute.subject),
             issuer: dispute.issuer,
-            reason: (dispute.reason != 0).then(|| Term::from_wire(dispute.reason)),
+            reason: Term::optional(dispute.reason),
             since: time(dispute.since),
             deadline: time(dispute.deadline),
             left_seconds: dispute.left_seconds,
             flag: hex(&dispute.flag),
             own: dispute.own,
             case_ref: dispute.case_ref,
-            ground: (dispute.ground != 0).then(|| Term::from_wire(dispute.ground)),
-            other_cases: dispute.other_cases.into_iter().map(Into::into).collect(),
+            ground: Term::optional(dispute.ground),
+            other_cases: views(dispute.other_cases),
             moot: dispute.moot,
-            shared_id_type: (dispute.shared_id_type != 0)
-                .then(|| Term::from_wire(dispute.shared_id_type)),
+            shared_id_type: Term::optional(dispute.shared_id_type),
         }
     }
 }
@@ -277,19 +282,21 @@ impl From<v1::AuditEntry> for AuditView {
             by: entry.by,
             uid: entry.uid,
             act: entry.act,
-            subject: (!entry.subject.is_empty()).then(|| hex(&entry.subject)),
+            subject: some(hex(&entry.subject)),
             detail: entry.detail,
             why: entry.why,
             hash: hex(&entry.hash),
-            person: Some(entry.person).filter(|it| !it.is_empty()),
+            person: some(entry.person),
             measure: entry.measure.map(Term::from_wire),
             until: time(entry.until),
             approval: Some(entry.approval).filter(|id| *id != 0),
-            statement: (!entry.statement.is_empty()).then(|| hex(&entry.statement)),
+            statement: some(hex(&entry.statement)),
             import: Some(entry.import_id).filter(|id| *id != 0),
-            requested: Some(entry.requested).filter(|it| !it.is_empty()),
+            requested: some(entry.requested),
             withdrawn: entry.withdrawn,
             group: entry.group,
+            customers: entry.customers,
+            approved_by: some(entry.approved_by),
         }
     }
 }

@@ -83,15 +83,10 @@ pub struct DiskView {
 
 impl From<v1::DiskSpace> for DiskView {
     fn from(disk: v1::DiskSpace) -> Self {
-        let v1::DiskSpace {
-            free_bytes,
-            total_bytes,
-            state,
-        } = disk;
         Self {
-            free_bytes,
-            total_bytes,
-            state: state.into(),
+            free_bytes: disk.free_bytes,
+            total_bytes: disk.total_bytes,
+            state: disk.state.into(),
         }
     }
 }

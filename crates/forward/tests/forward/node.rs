@@ -122,7 +122,9 @@ impl Node {
     /// Each customer's measure, from calls that the forwarder does not use.
     pub(crate) async fn measures(&self) -> Result<Measures, Error> {
         let mut measures = Measures::new();
-        for reference in self.backend.0.customer_references().await? {
+        let request = v1::ListCustomersRequest::default();
+        let customers = self.backend.0.all(request, |page| page.customers).await?;
+        for v1::KnownCustomer { reference, .. } in customers {
             let account = self
                 .backend
                 .0

@@ -74,8 +74,8 @@ impl Language {
                 .add_function(name, |values, _| values[0].clone())
                 .expect("the names are distinct");
         }
-        let resource = FluentResource::try_new(source.to_owned());
-        let resource = resource.expect("the build script checked the syntax");
+        let resource = FluentResource::try_new(source.to_owned())
+            .expect("the build script checked the syntax");
         bundle
             .add_resource(resource)
             .expect("the build script rejects duplicate keys");

@@ -141,10 +141,11 @@ impl Message {
             Content::Described { description, .. } if remedy == Some(ADVICE) => description.clone(),
             Content::Described { message, .. } => message.render(language, remedy),
             Content::Sentence(clause) => clause.sentence(language),
-            Content::List { items, separator } => {
-                let texts = items.iter().map(|item| item.render(language, remedy));
-                texts.collect::<Vec<_>>().join(&separator.text(language))
-            }
+            Content::List { items, separator } => items
+                .iter()
+                .map(|item| item.render(language, remedy))
+                .collect::<Vec<_>>()
+                .join(&separator.text(language)),
         }
     }
 
@@ -179,8 +180,9 @@ fn render_entry(
     remedy: Option<&str>,
 ) -> String {
     let bundle = language.bundle();
-    let entry = bundle.get_message(key);
-    let entry = entry.expect("the build script found the key in every language");
+    let entry = bundle
+        .get_message(key)
+        .expect("the build script found the key in every language");
     let arguments: FluentArgs<'_> = arguments
         .iter()
         .map(|(name, value)| (*name, value.resolve(language, remedy)))

@@ -46,8 +46,10 @@ pub fn secure_url(text: &str) -> Result<Url, Error> {
         ("http", Some(Host::Ipv6(address))) => address.is_loopback(),
         _ => false,
     };
-    let url = Url::parse(text).ok().filter(is_secure);
-    url.ok_or_else(|| Error::Unusable(format!("expected an https:// URL, got {text:?}")))
+    Url::parse(text)
+        .ok()
+        .filter(is_secure)
+        .ok_or_else(|| Error::Unusable(format!("expected an https:// URL, got {text:?}")))
 }
 
 impl Provider {

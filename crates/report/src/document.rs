@@ -119,10 +119,6 @@ impl Section {
         self.notes.extend(note.into());
         self
     }
-
-    fn no_rows() -> Message {
-        msg!(report_none)
-    }
 }
 
 impl Cell {

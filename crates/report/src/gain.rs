@@ -107,7 +107,6 @@ struct Body<'a> {
     report: &'a Report,
     tables: Vec<(&'a Table, Figures)>,
     charts: &'a dyn Display,
-    assumptions_heading: String,
 }
 
 impl Figure {
@@ -275,13 +274,12 @@ impl Report {
             .tables()
             .map(|table| (table, table.figures(language)))
             .collect();
-        let assumptions_heading = msg!(gain_assumptions).text(language);
+
         Body {
             language,
             report: self,
             tables,
             charts,
-            assumptions_heading,
         }
         .to_string()
     }
@@ -302,13 +300,14 @@ pub fn marked(value: Message, events: u64) -> Message {
     }
 }
 
-/// A number with commas between its thousands.
-pub fn grouped(count: impl Into<u128>) -> String {
-    let count: u128 = count.into();
-    match count / 1_000 {
-        0 => count.to_string(),
-        thousands => format!("{},{:03}", grouped(thousands), count % 1_000),
+/// A whole number with commas between its thousands.
+pub fn grouped(number: impl Display) -> String {
+    let mut text = number.to_string();
+    let first = usize::from(text.starts_with('-'));
+    for at in (first + 1..text.len()).rev().skip(2).step_by(3) {
+        text.insert(at, ',');
     }
+    text
 }
 
 #[cfg(test)]

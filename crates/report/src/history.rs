@@ -22,6 +22,9 @@ pub struct FlagHistory {
     pub taken_back_because: Option<EndedBecause>,
     /// Whether it was only simulated at this node.
     pub simulated: bool,
+    /// The references of the customers that it is about.
+    #[serde(skip)]
+    pub customers: Vec<String>,
 }
 
 /// A dispute from its opening to its end.
@@ -57,6 +60,9 @@ pub struct Dispute {
     /// Whether it is unanswered, and nothing that it covers counts, or counted at its deadline.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub moot: bool,
+    /// The id of the flag that it named, if it named one.
+    #[serde(skip)]
+    pub flag: Vec<u8>,
 }
 
 impl Dispute {
@@ -132,11 +138,6 @@ impl FlagHistory {
     }
 }
 
-/// A term of a field in which 0 means "not given".
-pub(crate) fn optional_term<T: interlock_client::term::Vocabulary>(number: i32) -> Option<Term<T>> {
-    (number != 0).then(|| Term::from_wire(number))
-}
-
 impl From<v1::FlagHistory> for FlagHistory {
     fn from(history: v1::FlagHistory) -> Self {
         let taken_back_because = history
@@ -150,6 +151,7 @@ impl From<v1::FlagHistory> for FlagHistory {
             taken_back_at: time(history.taken_back_at),
             taken_back_because,
             simulated: history.simulated,
+            customers: history.customers,
         }
     }
 }
@@ -161,16 +163,17 @@ impl From<v1::DisputeHistory> for Dispute {
             issuer_name: dispute.issuer_name,
             own: dispute.own,
             opened_here: dispute.opened_here,
-            reason: optional_term(dispute.reason),
+            reason: Term::optional(dispute.reason),
             activities: dispute.activities,
-            shared_id_type: optional_term(dispute.shared_id_type),
+            shared_id_type: Term::optional(dispute.shared_id_type),
             case_ref: dispute.case_ref,
-            ground: optional_term(dispute.ground),
+            ground: Term::optional(dispute.ground),
             since: time(dispute.since),
             deadline: time(dispute.deadline),
             closed_at: time(dispute.closed_at),
             moot: dispute.moot,
-            result: match (optional_term(dispute.outcome), dispute.closed_at) {
+            flag: dispute.flag,
+            result: match (Term::optional(dispute.outcome), dispute.closed_at) {
                 (Some(outcome), _) => DisputeResult::Answered(outcome),
                 (None, Some(_)) if dispute.shared_id_type != 0 && !dispute.own => {
                     DisputeResult::Undisclosed

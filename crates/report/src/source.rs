@@ -1,5 +1,6 @@
 //! Reads the streams of the `Reports` service, and says where their data came from.
 
+use interlock_client::explanation::local_time;
 use interlock_client::view::{ReadinessView, member_list, time};
 use interlock_client::{Client, Error, Messages, Rpc, Time, v1};
 use interlock_i18n::{Message, msg};
@@ -118,14 +119,7 @@ impl Source {
 
     /// A time in the node's time zone, in a `strftime` format.
     pub(crate) fn local(&self, at: Time, format: &str) -> String {
-        match jiff::Timestamp::from_microsecond(at.micros()) {
-            Ok(at) => at
-                .to_zoned_datetime(self.zone.clone())
-                .strftime(format)
-                .to_string(),
-            // The last day of the year 9999 is out of jiff's range.
-            Err(_) => at.to_string(),
-        }
+        local_time(at, &self.zone, format)
     }
 }
 

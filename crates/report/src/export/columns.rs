@@ -42,26 +42,10 @@ pub(super) struct Named {
 /// A column's name, and how to read it from a row.
 pub(super) type Column<R> = (&'static str, fn(&R) -> Value);
 
-pub(super) struct FlagRow {
-    history: FlagHistory,
-    customers: Vec<String>,
-}
-
-pub(super) struct AuditRow {
-    entry: AuditView,
-    approved_by: Option<String>,
-    customers: Vec<String>,
-}
-
-pub(super) const DECISIONS: &[Column<SubjectView>] = &[
-    ("subject", |it| text(&it.subject)),
-    ("customers", |it| {
-        Value::List(it.customers.iter().map(|it| it.reference.clone()).collect())
-    }),
+/// The columns that both exports of decisions have in their middle.
+const MEASURES: &[Column<SubjectView>] = &[
     ("apply", |it| measure(it.apply)),
-    ("because", |it| {
-        term(it.because, |because| msg!(report_because, because))
-    }),
+    ("because", |it| because(it.because)),
     ("apply_until", |it| time(it.apply_until)),
     ("would_apply", |it| {
         measure(it.would_apply.unwrap_or(it.apply))
@@ -70,77 +54,66 @@ pub(super) const DECISIONS: &[Column<SubjectView>] = &[
     ("announced", |it| measure(it.consortium.announced)),
     ("effective", |it| measure(it.consortium.effective)),
     ("since", |it| time(it.consortium.since)),
-    ("result", |it| measure(it.result())),
 ];
 
-pub(super) const CUSTOMERS: &[Column<SubjectView>] = &[
-    ("customer", |it| customer(it, |it| text(&it.reference))),
-    ("group", |it| customer(it, |it| text(&it.group))),
-    ("apply", |it| measure(it.apply)),
-    ("because", |it| {
-        term(it.because, |because| msg!(report_because, because))
-    }),
-    ("apply_until", |it| time(it.apply_until)),
-    ("would_apply", |it| {
-        measure(it.would_apply.unwrap_or(it.apply))
-    }),
-    ("verify_identity", |it| Value::Bool(it.verify_identity)),
-    ("announced", |it| measure(it.consortium.announced)),
-    ("effective", |it| measure(it.consortium.effective)),
-    ("since", |it| time(it.consortium.since)),
-    ("subject", |it| text(&it.subject)),
-    ("outdated", |it| customer(it, |it| Value::Bool(it.outdated))),
-    ("result", |it| measure(it.result())),
+pub(super) const DECISIONS: [&[Column<SubjectView>]; 3] = [
+    &[
+        ("subject", |it| text(&it.subject)),
+        ("customers", |it| {
+            Value::List(it.customers.iter().map(|it| it.reference.clone()).collect())
+        }),
+    ],
+    MEASURES,
+    &[("result", |it| measure(it.result()))],
 ];
 
-pub(super) const FLAGS: &[Column<FlagRow>] = &[
-    ("time", |it| time(it.history.flag.time)),
-    ("case_ref", |it| text(&it.history.flag.case_ref)),
+pub(super) const CUSTOMERS: [&[Column<SubjectView>]; 3] = [
+    &[
+        ("customer", |it| customer(it, |it| text(&it.reference))),
+        ("group", |it| customer(it, |it| text(&it.group))),
+    ],
+    MEASURES,
+    &[
+        ("subject", |it| text(&it.subject)),
+        ("outdated", |it| customer(it, |it| Value::Bool(it.outdated))),
+        ("result", |it| measure(it.result())),
+    ],
+];
+
+pub(super) const FLAGS: &[Column<FlagHistory>] = &[
+    ("time", |it| time(it.flag.time)),
+    ("case_ref", |it| text(&it.flag.case_ref)),
     ("customers", |it| Value::List(it.customers.clone())),
     ("reason", |it| {
-        term(it.history.flag.reason, |reason| msg!(report_reason, reason))
+        term(it.flag.reason, |reason| msg!(report_reason, reason))
     }),
     ("severity", |it| {
-        term(it.history.flag.severity, |severity| {
-            msg!(report_severity, severity)
-        })
+        term(it.flag.severity, |severity| msg!(report_severity, severity))
     }),
-    ("confidence", |it| {
-        Value::Number(it.history.flag.confidence.into())
-    }),
-    ("applied_measure", |it| {
-        measure(it.history.flag.applied_measure)
-    }),
-    ("observed_at", |it| time(it.history.flag.observed_at)),
-    ("expires_at", |it| time(it.history.flag.expires_at)),
-    ("standing", |it| {
-        term(it.history.flag.standing, |_| it.history.state())
-    }),
-    ("points", |it| Value::Number(it.history.flag.points)),
-    ("fully_cured", |it| Value::Bool(it.history.flag.cured == 0)),
-    ("disputed_since", |it| time(it.history.flag.disputed_since)),
-    ("dispute_deadline", |it| {
-        time(it.history.flag.dispute_deadline)
-    }),
-    ("taken_back_at", |it| time(it.history.taken_back_at)),
+    ("confidence", |it| number(it.flag.confidence)),
+    ("applied_measure", |it| measure(it.flag.applied_measure)),
+    ("observed_at", |it| time(it.flag.observed_at)),
+    ("expires_at", |it| time(it.flag.expires_at)),
+    ("standing", |it| term(it.flag.standing, |_| it.state())),
+    ("points", |it| number(it.flag.points)),
+    ("fully_cured", |it| Value::Bool(it.flag.cured == 0)),
+    ("disputed_since", |it| time(it.flag.disputed_since)),
+    ("dispute_deadline", |it| time(it.flag.dispute_deadline)),
+    ("taken_back_at", |it| time(it.taken_back_at)),
     ("taken_back_because", |it| {
-        it.history.taken_back_because.map_or(Value::Absent, |it| {
+        optional(it.taken_back_because, |it| {
             term(it, |because| msg!(report_taken_back, because))
         })
     }),
-    ("notice_ref", |it| text(&it.history.notice_ref)),
+    ("notice_ref", |it| text(&it.notice_ref)),
     ("issuer", |it| {
-        term(&it.history.flag.issuer, |_| {
-            Message::verbatim(&it.history.issuer_name)
-        })
+        term(&it.flag.issuer, |_| Message::verbatim(&it.issuer_name))
     }),
     ("id_type", |it| {
-        term(it.history.flag.id_type, |id_type| {
-            msg!(report_id_type, id_type)
-        })
+        term(it.flag.id_type, |id_type| msg!(report_id_type, id_type))
     }),
-    ("subject", |it| text(&it.history.flag.subject)),
-    ("statement", |it| text(&it.history.flag.statement)),
+    ("subject", |it| text(&it.flag.subject)),
+    ("statement", |it| text(&it.flag.statement)),
 ];
 
 pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
@@ -156,9 +129,7 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
         time(standing(it).and_then(|it| it.since()))
     }),
     ("remedy", remedy),
-    ("list", |it| {
-        absence(it).map_or(Value::Absent, |it| text(it.list))
-    }),
+    ("list", |it| optional(absence(it), |it| text(it.list))),
     ("absent_since", |it| {
         time(absence(it).and_then(|it| it.since))
     }),
@@ -175,21 +146,11 @@ pub(super) const STALE_LOANS: &[Column<v1::StaleLoan>] = &[
 pub(super) const CHECKS: &[Column<Check>] = &[
     ("at", |it| time(it.at)),
     ("case_ref", |it| text(&it.case_ref)),
-    ("apply", |it| it.apply.map_or(Value::Absent, measure)),
-    ("own_measure", |it| {
-        it.own_measure.map_or(Value::Absent, measure)
-    }),
-    ("complete", |it| {
-        it.complete.map_or(Value::Absent, Value::Bool)
-    }),
-    ("lenders", |it| {
-        it.lenders
-            .map_or(Value::Absent, |it| Value::Number(it.into()))
-    }),
-    ("loans", |it| {
-        it.loans
-            .map_or(Value::Absent, |it| Value::Number(it.into()))
-    }),
+    ("apply", |it| optional(it.apply, measure)),
+    ("own_measure", |it| optional(it.own_measure, measure)),
+    ("complete", |it| optional(it.complete, Value::Bool)),
+    ("lenders", |it| optional(it.lenders, number)),
+    ("loans", |it| optional(it.loans, number)),
     ("counts_partial", |it| Value::Bool(it.counts_partial)),
     ("reasons", |it| {
         let reasons = it.reasons.iter().flat_map(|it| {
@@ -213,7 +174,7 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
         })
     }),
     ("on_time", |it| Value::Bool(it.on_time)),
-    ("days_overdue", |it| Value::Number(it.days_overdue.into())),
+    ("days_overdue", |it| number(it.days_overdue)),
     ("overdue_amount", |it| amount(&it.overdue_amount)),
     ("balance", |it| amount(&it.balance)),
     ("as_of", |it| time(view::time(it.as_of))),
@@ -221,39 +182,35 @@ pub(super) const EXPOSURE: &[Column<v1::ExposedLoan>] = &[
         measure(Term::from_wire(it.worst_measure))
     }),
     ("apply", |it| measure(Term::from_wire(it.apply))),
-    ("because", |it| {
-        term(AppliedBecause::from(it.applied_because()), |because| {
-            msg!(report_because, because)
-        })
-    }),
+    ("because", |it| because(it.applied_because().into())),
     ("apply_since", |it| time(view::time(it.apply_since))),
     ("apply_until", |it| time(view::time(it.apply_until))),
     ("decided", |it| measure(Term::from_wire(it.decided))),
     ("announced", |it| measure(Term::from_wire(it.announced))),
     ("reasons", |it| {
-        let reasons = it.reasons.iter().map(|it| Term::<Reason>::from_wire(*it));
+        let reasons = Term::<Reason>::all(&it.reasons).into_iter();
         Value::Terms(
             reasons
                 .map(|it| named(it, |reason| msg!(report_reason, reason)))
                 .collect(),
         )
     }),
-    ("other_lenders", |it| Value::Number(it.other_lenders.into())),
+    ("other_lenders", |it| number(it.other_lenders)),
     ("arrears_severity", |it| {
-        arrears(it, |it| {
+        optional(it.worst_arrears, |it| {
             term(Term::<Severity>::from_wire(it.severity), |severity| {
                 msg!(report_severity, severity)
             })
         })
     }),
     ("arrears_min_days", |it| {
-        arrears(it, |it| Value::Number(it.min_days.into()))
+        optional(it.worst_arrears, |it| number(it.min_days))
     }),
     ("arrears_observed_at", |it| {
-        arrears(it, |it| time(view::time(it.observed_at)))
+        optional(it.worst_arrears, |it| time(view::time(it.observed_at)))
     }),
     ("arrears_repaid", |it| {
-        arrears(it, |it| Value::Bool(it.repaid))
+        optional(it.worst_arrears, |it| Value::Bool(it.repaid))
     }),
     ("disputed", |it| Value::Bool(it.disputed)),
     ("mild", |it| Value::Bool(it.mild)),
@@ -266,35 +223,21 @@ pub(super) const UNFILTERED_AUDIT_COLUMNS: usize = 9;
 pub(super) const FIRST_AFTER_TIME_ZONE: [&str; 4] = ["request", "dispute_state", "mild", "result"];
 
 /// The node fills `customers` only for a request with a filter.
-pub(super) const AUDIT: &[Column<AuditRow>] = &[
-    ("number", |it| Value::Number(it.entry.number)),
-    ("at", |it| time(it.entry.at)),
-    ("by", |it| text(&it.entry.by)),
-    ("uid", |it| {
-        it.entry
-            .uid
-            .map_or(Value::Absent, |uid| Value::Number(uid.into()))
-    }),
-    ("act", |it| term(&it.entry.act, act)),
-    ("subject", |it| {
-        it.entry.subject.as_ref().map_or(Value::Absent, text)
-    }),
-    ("detail", |it| text(&it.entry.detail)),
-    ("why", |it| text(&it.entry.why)),
-    ("hash", |it| text(&it.entry.hash)),
-    ("person", |it| {
-        it.entry.person.as_ref().map_or(Value::Absent, text)
-    }),
+pub(super) const AUDIT: &[Column<AuditView>] = &[
+    ("number", |it| number(it.number)),
+    ("at", |it| time(it.at)),
+    ("by", |it| text(&it.by)),
+    ("uid", |it| optional(it.uid, number)),
+    ("act", |it| term(&it.act, act_name)),
+    ("subject", |it| optional(it.subject.as_ref(), text)),
+    ("detail", |it| text(&it.detail)),
+    ("why", |it| text(&it.why)),
+    ("hash", |it| text(&it.hash)),
+    ("person", |it| optional(it.person.as_ref(), text)),
     ("customers", |it| Value::List(it.customers.clone())),
-    ("request", |it| {
-        it.entry.approval.map_or(Value::Absent, Value::Number)
-    }),
-    ("approved_by", |it| {
-        it.approved_by.as_ref().map_or(Value::Absent, text)
-    }),
-    ("import", |it| {
-        it.entry.import.map_or(Value::Absent, Value::Number)
-    }),
+    ("request", |it| optional(it.approval, number)),
+    ("approved_by", |it| optional(it.approved_by.as_ref(), text)),
+    ("import", |it| optional(it.import, number)),
 ];
 
 pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
@@ -306,26 +249,6 @@ pub(super) const LOOKUPS: &[Column<v1::LoggedLookup>] = &[
     ("apply", |it| measure(Term::from_wire(it.apply))),
     ("subject", |it| text(hex(&it.subject))),
 ];
-
-impl From<v1::AuditEntry> for AuditRow {
-    fn from(mut entry: v1::AuditEntry) -> Self {
-        let approved_by = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
-        Self {
-            approved_by,
-            customers: std::mem::take(&mut entry.customers),
-            entry: entry.into(),
-        }
-    }
-}
-
-impl From<v1::FlagHistory> for FlagRow {
-    fn from(mut history: v1::FlagHistory) -> Self {
-        Self {
-            customers: std::mem::take(&mut history.customers),
-            history: history.into(),
-        }
-    }
-}
 
 fn standing(loan: &v1::StaleLoan) -> Option<LoanStandingView> {
     loan.standing.map(Into::into)
@@ -345,6 +268,18 @@ fn remedy(loan: &v1::StaleLoan) -> Value {
     text(remedy.text(Language::English))
 }
 
+fn optional<T>(field: Option<T>, value: impl FnOnce(T) -> Value) -> Value {
+    field.map_or(Value::Absent, value)
+}
+
+fn number(value: impl Into<u64>) -> Value {
+    Value::Number(value.into())
+}
+
+fn because(because: AppliedBecause) -> Value {
+    term(because, |because| msg!(report_because, because))
+}
+
 fn text(value: impl Display) -> Value {
     Value::Text(value.to_string())
 }
@@ -362,18 +297,15 @@ fn named(value: impl Display, wording: impl FnOnce(&str) -> Message) -> Named {
 }
 
 fn amount(text: &str) -> Value {
-    Balance::reported(text).map_or(Value::Absent, Value::Amount)
-}
-
-fn arrears(loan: &v1::ExposedLoan, field: fn(v1::ArrearsElsewhere) -> Value) -> Value {
-    loan.worst_arrears.map_or(Value::Absent, field)
+    optional(Balance::reported(text), Value::Amount)
 }
 
 fn measure(measure: Term<Measure>) -> Value {
     term(measure, |measure| msg!(ui_measure, measure))
 }
 
-fn act(act: &str) -> Message {
+/// The name of an audited action in a log.
+pub fn act_name(act: &str) -> Message {
     msg!(
         ui_log_act,
         act,
@@ -382,9 +314,9 @@ fn act(act: &str) -> Message {
 }
 
 fn time(at: Option<Time>) -> Value {
-    at.map_or(Value::Absent, Value::Time)
+    optional(at, Value::Time)
 }
 
 fn customer(decision: &SubjectView, field: fn(&CustomerDecisionView) -> Value) -> Value {
-    decision.customers.first().map_or(Value::Absent, field)
+    optional(decision.customers.first(), field)
 }

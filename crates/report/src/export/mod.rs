@@ -3,6 +3,7 @@
 mod columns;
 mod spreadsheet;
 
+pub use columns::act_name;
 pub use spreadsheet::as_text;
 
 use std::io::{self, Write};
@@ -12,12 +13,12 @@ use interlock_i18n::Message;
 use serde::{Serialize, Serializer};
 
 use self::columns::{
-    AUDIT, CHECKS, CUSTOMERS, Column, DECISIONS, EXPOSURE, FLAGS, FlagRow, LOOKUPS, STALE_LOANS,
+    AUDIT, CHECKS, CUSTOMERS, Column, DECISIONS, EXPOSURE, FLAGS, LOOKUPS, STALE_LOANS,
     UNFILTERED_AUDIT_COLUMNS,
 };
 use self::spreadsheet::Spreadsheet;
+use crate::Source;
 use crate::source::Parts;
-use crate::{Source, exposure};
 
 /// The most data rows that Excel reads; it drops the rest.
 pub const MAX_EXCEL_ROWS: u64 = 1_048_575;
@@ -81,7 +82,7 @@ impl Export {
             Request::Flags(request) => Parts::open(client, request).await,
             Request::StaleLoans(request) => Parts::open(client, request).await,
             Request::Checks(request) => Parts::open(client, request).await,
-            Request::Exposure(request) => exposure::open(client, request).await,
+            Request::Exposure(request) => Parts::open(client, request).await,
             Request::Audit(request) => Parts::open(client, request).await,
             Request::Lookups(request) => Parts::open(client, request).await,
         }?;
@@ -124,13 +125,10 @@ impl Export {
                 } else {
                     DECISIONS
                 };
-                self.write_rows(format, out, columns, |part| part.decisions)
+                self.write_rows(format, out, &columns.concat(), |part| part.decisions)
                     .await
             }
-            Request::Flags(_) => {
-                self.write_rows::<_, FlagRow>(format, out, FLAGS, |part| part.flags)
-                    .await
-            }
+            Request::Flags(_) => self.write_rows(format, out, FLAGS, |part| part.flags).await,
             Request::StaleLoans(_) => {
                 self.write_rows(format, out, STALE_LOANS, |part| part.stale_loans)
                     .await

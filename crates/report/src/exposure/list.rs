@@ -145,14 +145,13 @@ impl List<'_> {
     }
 
     fn groups(&self) -> impl Iterator<Item = (Message, Vec<Row>)> {
-        let groups = self
-            .report
+        self.report
             .loans
-            .chunk_by(|a, b| Group::of(a) == Group::of(b));
-        groups.map(|loans| {
-            let rows = loans.iter().map(|loan| self.row(loan));
-            (Group::of(&loans[0]).title(), rows.collect())
-        })
+            .chunk_by(|a, b| Group::of(a) == Group::of(b))
+            .map(|loans| {
+                let rows = loans.iter().map(|loan| self.row(loan));
+                (Group::of(&loans[0]).title(), rows.collect())
+            })
     }
 
     fn row(&self, loan: &v1::ExposedLoan) -> Row {
@@ -188,10 +187,9 @@ impl List<'_> {
                 .then(|| msg!(exposure_announced, measure = name(loan.announced))),
         ];
 
-        let reasons = loan
-            .reasons
-            .iter()
-            .map(|it| msg!(report_reason, reason = Term::<Reason>::from_wire(*it)));
+        let reasons = Term::<Reason>::all(&loan.reasons)
+            .into_iter()
+            .map(|reason| msg!(report_reason, reason));
         let reasons = Message::list(reasons, msg!(separator_semicolon));
         let arrears = loan.worst_arrears.map(|it| {
             let days = msg!(days, count = it.min_days);

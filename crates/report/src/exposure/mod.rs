@@ -78,14 +78,6 @@ pub struct MeasureTotal {
     pub total: Total,
 }
 
-/// Starts the call behind both the report and the export.
-pub(crate) async fn open(
-    client: &Client,
-    request: &v1::ExportExposureRequest,
-) -> Result<Parts<v1::ExportResponse>, Error> {
-    Parts::open(client, request).await
-}
-
 impl ExposureReport {
     /// Asks the node, which audits the request and logs a look-up of each listed borrower. The report
     /// always asks for mild arrears too.
@@ -100,7 +92,7 @@ impl ExposureReport {
             include_mild: true,
             ..request.clone()
         };
-        let mut parts = open(client, request).await?;
+        let mut parts = Parts::open(client, request).await?;
         let mut first = FirstLoans::default();
         let mut totals = None;
         while let Some(part) = parts.next().await? {

@@ -63,7 +63,7 @@ impl MonthReport {
     }
 
     fn flags_section(&self) -> Section {
-        let reasons: Vec<&[FlagCount]> = self.flags.chunk_by(|a, b| a.reason == b.reason).collect();
+        let reasons: Vec<_> = self.flags.chunk_by(|a, b| a.reason == b.reason).collect();
         let sum = |counts: &[FlagCount], severity: Option<Severity>| {
             let counts = counts
                 .iter()

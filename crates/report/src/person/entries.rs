@@ -5,8 +5,6 @@ use interlock_client::{ActivityKind, IdType, Measure, Time, v1};
 use interlock_record::{CureKind, hex};
 use serde::Serialize;
 
-use crate::history::optional_term;
-
 /// One of the person's identifiers.
 #[derive(Debug, Clone, Serialize)]
 pub struct Identifier {
@@ -141,7 +139,7 @@ impl From<v1::RecordedCheck> for Check {
 impl From<v1::SearchedIdentifier> for Identifier {
     fn from(identifier: v1::SearchedIdentifier) -> Self {
         Self {
-            id_type: optional_term(identifier.id_type),
+            id_type: Term::optional(identifier.id_type),
             tags: identifier.tags.iter().map(|tag| hex(tag)).collect(),
             by_tag: identifier.by_tag,
             pseudonyms: identifier.pseudonyms.iter().map(|it| hex(it)).collect(),

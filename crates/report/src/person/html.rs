@@ -93,26 +93,21 @@ impl PersonReport {
             }
         };
 
-        let next = match part.reported_measure {
-            Some(_) => None,
-            None => part.lasting_change.as_ref(),
+        let next = match (&part.reported_measure, &part.lasting_change) {
+            (None, Some(next)) => {
+                let measure = msg!(ui_measure, measure = next.measure);
+                self.day(next.at)
+                    .map(|date| msg!(report_next_measure, date, measure))
+            }
+            _ => None,
         };
-        let next = next.and_then(|next| {
-            let measure = msg!(ui_measure, measure = next.measure);
-            Some(msg!(
-                report_next_measure,
-                date = self.date(next.at?),
-                measure
-            ))
-        });
         let since = if is_restricted { part.since } else { None };
         let reasons = part
             .reasons
             .iter()
-            .map(|it| msg!(report_reason, reason = it.reason));
-        let reasons = reasons.chain(self.activity_rules.iter().map(activity_reason));
-        let protection = part.protection.as_ref().and_then(|it| it.until);
-        let protection = protection.map(|until| msg!(report_until, date = self.date(until)));
+            .map(|it| msg!(report_reason, reason = it.reason))
+            .chain(self.activity_rules.iter().map(activity_reason));
+        let protection = self.until(part.protection.as_ref().and_then(|it| it.until));
 
         let facts = present([
             (msg!(report_enforced), Some(measure)),
@@ -137,7 +132,7 @@ impl PersonReport {
         let date = reported
             .filter(|it| it.measure == measure)
             .and_then(|it| it.reported_at);
-        Some(Cell::measure(measure).note(date.map(|at| Message::verbatim(self.date(at)))))
+        Some(Cell::measure(measure).note(self.day(date)))
     }
 
     fn last_check_title(&self) -> Message {
@@ -151,7 +146,7 @@ impl PersonReport {
     fn last_check(&self) -> Option<Cell> {
         let check = self.borrower.last_check.as_ref()?;
         let reasons = listed(check_reasons(check))?;
-        Some(reasons.note(check.at.map(|at| Message::verbatim(self.date(at)))))
+        Some(reasons.note(self.day(check.at)))
     }
 
     fn flags_section(&self) -> Section {
@@ -160,7 +155,7 @@ impl PersonReport {
             &self.flags,
             &[
                 (msg!(report_reported), &|it| {
-                    let observed = it.flag.observed_at.map(|at| self.date(at));
+                    let observed = self.day(it.flag.observed_at);
                     self.time(it.flag.time)
                         .note(observed.map(|date| msg!(report_observed, date)))
                 }),
@@ -191,10 +186,8 @@ impl PersonReport {
     fn flag_state(&self, history: &FlagHistory) -> Cell {
         let flag = &history.flag;
         if let Some(because) = history.taken_back_because {
-            let day = history
-                .taken_back_at
-                .map(|at| Message::verbatim(self.date(at)));
-            return Cell::words(msg!(report_taken_back, because)).note(day);
+            return Cell::words(msg!(report_taken_back, because))
+                .note(self.day(history.taken_back_at));
         }
 
         let expiry = if flag.is_history() {
@@ -202,8 +195,7 @@ impl PersonReport {
         } else {
             flag.expires_at
         };
-        let expiry = expiry.map(|at| msg!(report_until, date = self.date(at)));
-        Cell::words(history.state()).note(expiry)
+        Cell::words(history.state()).note(self.until(expiry))
     }
 
     fn follow_ups_section(&self) -> Section {
@@ -241,7 +233,7 @@ impl PersonReport {
             &[
                 (msg!(report_loan_index), &|(index, _)| Cell::number(*index)),
                 (msg!(report_case), &|(_, it)| {
-                    let granted = it.granted_at.map(|at| self.date(at));
+                    let granted = self.day(it.granted_at);
                     loan_number(it).note(granted.map(|date| msg!(report_granted, date)))
                 }),
                 (msg!(report_state), &|(_, it)| {
@@ -407,7 +399,7 @@ impl PersonReport {
         let action = |it: &Action| {
             Cell::words(msg!(report_act, act = it.entry.act))
                 .note(it.measure.map(|measure| msg!(ui_measure, measure)))
-                .note(it.until.map(|at| msg!(report_until, date = self.date(at))))
+                .note(self.until(it.until))
         };
         Section::table(
             msg!(report_actions),
@@ -498,6 +490,14 @@ impl PersonReport {
 
     fn time(&self, at: Option<Time>) -> Cell {
         Cell::time(&self.source, at)
+    }
+
+    fn day(&self, at: Option<Time>) -> Option<Message> {
+        Some(Message::verbatim(self.date(at?)))
+    }
+
+    fn until(&self, at: Option<Time>) -> Option<Message> {
+        Some(msg!(report_until, date = self.date(at?)))
     }
 
     fn date(&self, at: Time) -> String {

@@ -5,6 +5,7 @@ mod html;
 
 use interlock_client::view::{
     ActivityView, BorrowerView, CustomerDecisionView, EventView, LoanView, SubjectView, Term, time,
+    views,
 };
 use interlock_client::{Client, Error, IdType, Time, v1};
 use serde::Serialize;
@@ -121,15 +122,10 @@ impl PersonReport {
         let borrower = required(state.borrower, "reasons")?;
         let mut report = Self {
             source,
-            identifiers: state.identifiers.into_iter().map(Into::into).collect(),
-            customers: state.customers.into_iter().map(Into::into).collect(),
+            identifiers: views(state.identifiers),
+            customers: views(state.customers),
             decision: required(state.decision, "decision")?.into(),
-            activity_rules: borrower
-                .activities
-                .iter()
-                .copied()
-                .map(Into::into)
-                .collect(),
+            activity_rules: views(borrower.activities.clone()),
             borrower: borrower.into(),
             flags: sorted(all.flags, |it: &FlagHistory| it.flag.time),
             follow_ups: sorted(all.follow_ups, |it: &FollowUp| it.at),
@@ -145,7 +141,7 @@ impl PersonReport {
             changes: sorted(all.changes, |it: &EventView| it.at),
             changes_after: time(all.changes_after),
             lost_periods: sorted(all.lost_periods, |it: &LostPeriod| it.until),
-            actions: all.actions.into_iter().map(Into::into).collect(),
+            actions: views(all.actions),
             lookups: sorted(all.lookups, |it: &Lookup| it.at),
             lookups_since: all.lookup_coverage.as_ref().and_then(|log| time(log.since)),
             void_statements: state.void_statements,
@@ -208,7 +204,7 @@ impl PersonReport {
 }
 
 fn sorted<M, V: From<M>>(messages: Vec<M>, time: fn(&V) -> Option<Time>) -> Vec<V> {
-    let mut views: Vec<V> = messages.into_iter().map(V::from).collect();
-    views.sort_by_key(time);
-    views
+    let mut all = views(messages);
+    all.sort_by_key(time);
+    all
 }

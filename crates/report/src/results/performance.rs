@@ -36,15 +36,10 @@ pub struct LoanTotal {
 impl Performance {
     pub(super) fn read(loans: Option<v1::LoanPerformance>) -> Result<Self, Error> {
         let total = |total: Option<v1::LoanTotal>| {
-            let v1::LoanTotal {
-                count,
-                with_balance,
-                balance,
-            } = total.unwrap_or_default();
-            let balance = required(Balance::parse(&balance), "valid balance");
-            balance.map(|balance| LoanTotal {
-                count,
-                with_balance,
+            let total = total.unwrap_or_default();
+            required(Balance::parse(&total.balance), "valid balance").map(|balance| LoanTotal {
+                count: total.count,
+                with_balance: total.with_balance,
                 balance,
             })
         };

@@ -28,9 +28,8 @@ impl EffectSummary {
         warnings.extend(effect.partial.then(|| msg!(ui_effect_partial)));
         let mut measures = effect.measures;
         let own = effect.own_measure.map(|own| {
-            let name = |measure| msg!(ui_measure, measure);
-            let otherwise = measures.pop().map(|it| name(it.to));
-            msg!(ui_effect_own, measure = name(own), otherwise)
+            let otherwise = measures.pop().map(|it| words::measure(it.to));
+            msg!(ui_effect_own, measure = words::measure(own), otherwise)
         });
         let absence = if effect.measures_hidden {
             Some(msg!(ui_effect_hidden))
@@ -100,7 +99,7 @@ impl EffectSummary {
     /// A notice, followed by the changes and warnings as plain text.
     pub(crate) fn appended_to(self, notice: Message) -> Message {
         let changes = words::items(self.measures.iter().map(|it| {
-            let [from, to] = [it.from, it.to].map(|measure| msg!(ui_measure, measure));
+            let [from, to] = [it.from, it.to].map(words::measure);
             msg!(
                 ui_effect_change,
                 from,
@@ -109,11 +108,10 @@ impl EffectSummary {
             )
         }));
         let changes = changes.map(|changes| msg!(ui_effect_changes, changes));
-        changes
-            .into_iter()
-            .chain(self.own)
-            .chain(self.warnings)
-            .fold(notice, |first, next| msg!(ui_sentences, first, next))
+        words::followed_by(
+            notice,
+            changes.into_iter().chain(self.own).chain(self.warnings),
+        )
     }
 }
 

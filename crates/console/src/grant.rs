@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use interlock_client::{Client, v1};
 use interlock_oidc::{Error, Grant};
-use tokio::sync::{oneshot, watch};
+use tokio::sync::oneshot;
 use tonic::Code;
 
 use crate::server::App;
@@ -18,9 +18,6 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// How long a renewal waits for the node's opinion of the new token.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Counts the grants that have yet to be revoked. Each holds a receiver.
-pub(crate) struct UnrevokedGrants(watch::Sender<()>);
-
 /// The session that a grant has started.
 pub(crate) struct SignedIn {
     pub secret: String,
@@ -29,19 +26,9 @@ pub(crate) struct SignedIn {
     pub ended: oneshot::Receiver<SessionEnd>,
 }
 
-impl UnrevokedGrants {
-    pub(crate) fn new() -> Self {
-        Self(watch::Sender::new(()))
-    }
-
-    pub(crate) async fn all_released(&self) {
-        self.0.closed().await;
-    }
-}
-
 /// Takes over a grant in the background. One that started no session is revoked at once.
 pub(crate) fn hold(app: Arc<App>, mut grant: Grant, session: Option<SignedIn>) {
-    let held = app.grants.0.subscribe();
+    let held = app.grants.subscribe();
     tokio::spawn(async move {
         let end = match session {
             Some(session) => keep_renewed(&app, &mut grant, session).await,

@@ -159,6 +159,11 @@ impl Staff {
         self.fragment(&layout)
     }
 
+    /// A page that has the title of its section.
+    pub(crate) fn section_page(&self, section: Section, body: &impl Template) -> Response {
+        self.page(section, &section.title(), body)
+    }
+
     /// A part of a page, for a live region.
     pub(crate) fn fragment(&self, body: &impl Template) -> Response {
         Html(self.locale.render(body)).into_response()
@@ -167,6 +172,11 @@ impl Staff {
     /// Goes to another page, which shows `notice` once.
     pub(crate) fn redirect(&self, path: &str, tone: Tone, notice: Message) -> Response {
         *lock(&self.session.state::<Flash>().0) = Some((tone, notice));
-        Redirect::to(path).into_response()
+        see(path)
     }
+}
+
+/// Goes to another page.
+pub(crate) fn see(path: &str) -> Response {
+    Redirect::to(path).into_response()
 }

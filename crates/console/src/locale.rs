@@ -6,6 +6,7 @@ use askama::Template;
 use axum::http::HeaderMap;
 use axum::http::header::ACCEPT_LANGUAGE;
 use interlock_client::Time;
+use interlock_client::explanation::local_time;
 use interlock_i18n::{Language, Message, msg};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
@@ -28,8 +29,9 @@ pub(crate) struct Locale {
 impl Locale {
     /// Renders a template whose filters use this locale.
     pub(crate) fn render(&self, template: &impl Template) -> String {
-        let rendered = template.render_with_values(&(LOCALE, self as &dyn Any));
-        rendered.expect("filters fail only without a locale")
+        template
+            .render_with_values(&(LOCALE, self as &dyn Any))
+            .expect("filters fail only without a locale")
     }
 
     /// `None` on the last day of the year 9999, which is out of the time library's range.
@@ -41,31 +43,30 @@ impl Locale {
         )
     }
 
-    /// The day, such as "3 Mar 2027".
-    pub(crate) fn date(&self, at: Time) -> String {
+    /// The day, such as "3 Mar 2027". A missing time is empty.
+    pub(crate) fn date(&self, at: impl Into<Option<Time>>) -> String {
         self.format(at, &msg!(ui_format_date))
     }
 
-    /// The day and the minute.
-    pub(crate) fn time(&self, at: Time) -> String {
+    /// The day and the minute. A missing time is empty.
+    pub(crate) fn time(&self, at: impl Into<Option<Time>>) -> String {
         self.format(at, &msg!(ui_format_time))
     }
 
     /// A time in a `strftime` format from the catalogue.
-    pub(crate) fn format(&self, at: Time, format: &Message) -> String {
-        let format = format.text(self.language);
-        self.zoned(at)
-            .map_or_else(|| at.to_string(), |at| at.strftime(&format).to_string())
+    pub(crate) fn format(&self, at: impl Into<Option<Time>>, format: &Message) -> String {
+        at.into()
+            .map_or_default(|at| local_time(at, &self.zone, &format.text(self.language)))
     }
 }
 
 /// The person's choice, or else the configured language, or else the browser's.
 pub(crate) fn language(app: &App, headers: &HeaderMap) -> Language {
     let chosen = guard::cookie(headers, LANGUAGE_COOKIE).and_then(|code| code.parse().ok());
-    let accepted = guard::header(headers, ACCEPT_LANGUAGE)
+    let mut accepted = guard::header(headers, ACCEPT_LANGUAGE)
         .unwrap_or_default()
-        .split(',');
-    let mut accepted = accepted.filter_map(|tag| tag.trim().split(['-', ';']).next()?.parse().ok());
+        .split(',')
+        .filter_map(|tag| tag.trim().split(['-', ';']).next()?.parse().ok());
     chosen
         .or(app.config.language)
         .or_else(|| accepted.next())

@@ -161,8 +161,10 @@ pub(crate) fn describe(error: &Error) -> Message {
     }
 
     // Only the node's message says which field is invalid, if no more specific code applies.
-    let violation = refusal.diagnostic.as_ref();
-    let violation = violation.filter(|it| it.code != DiagnosticCode::InvalidField);
+    let violation = refusal
+        .diagnostic
+        .as_ref()
+        .filter(|it| it.code != DiagnosticCode::InvalidField);
     if let Some(message) = violation.and_then(|it| Remark::from(it).message(&TimeZone::UTC)) {
         return message.into_sentence();
     }

@@ -17,9 +17,10 @@ use axum_server::tls_rustls::RustlsConfig;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use interlock_client::Client;
+use tokio::sync::{Mutex, watch};
 
 use crate::config::Site;
-use crate::grant::UnrevokedGrants;
+use crate::pages::Claims;
 use crate::session::Sessions;
 use crate::sign_in::{Attempts, Links};
 use crate::{Config, Transport, assets, guard, pages, sign_in, staff};
@@ -65,11 +66,15 @@ pub(crate) struct App {
     pub config: Config,
     pub site: Site,
     pub sessions: Sessions,
-    pub grants: UnrevokedGrants,
+    /// Each grant that has yet to be revoked holds a receiver.
+    pub grants: watch::Sender<()>,
     pub attempts: Attempts,
     /// Counted separately, so that wrong tokens do not lock an office out of single sign-on.
     pub sso_attempts: Attempts,
     pub links: Links,
+    pub claims: Claims,
+    /// See [`Staff::take_turn`](staff::Staff::take_turn).
+    pub submit_lock: Mutex<()>,
 }
 
 /// A console that is bound to its address.
@@ -105,7 +110,9 @@ impl Console {
             attempts: Attempts::default(),
             sso_attempts: Attempts::default(),
             links: Links::default(),
-            grants: UnrevokedGrants::new(),
+            claims: Claims::default(),
+            submit_lock: Mutex::default(),
+            grants: watch::Sender::new(()),
             config,
         };
         Ok(Self {
@@ -164,7 +171,7 @@ impl Console {
         };
 
         app.sessions.end_all();
-        if tokio::time::timeout(STOP_TIMEOUT, app.grants.all_released())
+        if tokio::time::timeout(STOP_TIMEOUT, app.grants.closed())
             .await
             .is_err()
         {

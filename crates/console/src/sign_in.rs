@@ -326,8 +326,9 @@ pub(crate) fn local_path(path: &str) -> &str {
 }
 
 pub(crate) fn private(app: &App, name: String, value: String) -> CookieBuilder<'static> {
-    let cookie = Cookie::build((name, value)).path("/").http_only(true);
-    cookie
+    Cookie::build((name, value))
+        .path("/")
+        .http_only(true)
         .same_site(SameSite::Strict)
         .secure(app.site.is_secure())
 }

@@ -16,14 +16,15 @@ use interlock_client::view::DegradedReason;
 use interlock_client::{Client, Country, Error, Rpc};
 use interlock_i18n::{Message, msg};
 use interlock_report::Source;
+use tokio::sync::MutexGuard;
 use tonic::Code;
 
-use crate::guard;
 use crate::locale::{self, Locale};
 use crate::problem::Problem;
 use crate::server::App;
 use crate::session::{Credential, Session, lock};
 use crate::sign_in::after_end;
+use crate::{guard, words};
 
 /// Marks a request that the page's script makes by itself. Only the value `active` counts as activity.
 const LIVE_HEADER: &str = "x-live";
@@ -59,8 +60,7 @@ pub(crate) struct Staff {
     pub path: Option<String>,
     /// Otherwise the page of the form that was sent.
     pub form_path: Option<String>,
-    /// How often the page asks for its status.
-    pub status_interval: Duration,
+    pub app: Arc<App>,
     member_names: BTreeMap<String, String>,
 }
 
@@ -74,6 +74,19 @@ impl Staff {
             return Ok(Q::Response::default());
         };
         self.client.call(&request).await
+    }
+
+    /// Held from a form's check until its write has finished, so that two simultaneous answers to one item
+    /// do not both wait for approval: the API accepts a second request. One lock covers all items, because
+    /// a loan has an item under each of its documents.
+    ///
+    /// Without four eyes no answer waits, and the node itself refuses a second answer.
+    pub(crate) async fn take_turn(&self) -> Option<MutexGuard<'_, ()>> {
+        if self.four_eyes {
+            Some(self.app.submit_lock.lock().await)
+        } else {
+            None
+        }
     }
 
     /// Whether the person has one of these roles, or a role that includes it. This only decides what is
@@ -108,8 +121,8 @@ impl Staff {
 
     /// The id of the member with this name, or else the name.
     pub(crate) fn member_id<'a>(&'a self, name: &'a str) -> &'a str {
-        let mut members = self.member_names.iter();
-        members
+        self.member_names
+            .iter()
             .find(|(_, it)| !name.is_empty() && *it == name)
             .map_or(name, |(id, _)| id)
     }
@@ -122,6 +135,15 @@ impl Staff {
             .map_or(member, String::as_str)
     }
 
+    /// An enumeration of members, or `None` if there are none.
+    pub(crate) fn member_names(&self, members: &[String]) -> Option<Message> {
+        words::items(
+            members
+                .iter()
+                .map(|it| Message::verbatim(self.member_name(it))),
+        )
+    }
+
     /// Who sees the applications and loans that this member shares.
     pub(crate) fn sharing(&self) -> Message {
         if self.uses_counter {
@@ -131,7 +153,7 @@ impl Staff {
         }
     }
 
-    fn new(app: &App, session: Arc<Session>, request: &Request) -> Result<Self, Error> {
+    fn new(app: &Arc<App>, session: Arc<Session>, request: &Request) -> Result<Self, Error> {
         let caller = lock(&session.caller).clone();
         let source = Source::try_from(caller.source.unwrap_or_default())?;
         let country = caller
@@ -174,7 +196,7 @@ impl Staff {
             is_node_reachable: true,
             path: path.map(ToString::to_string),
             form_path: if is_get { None } else { page_of(request) },
-            status_interval: app.sessions.status_interval(),
+            app: app.clone(),
             member_names: caller.member_names,
         })
     }

@@ -1,24 +1,26 @@
 //! Terms, lists and numbers as arguments of messages.
 
+use std::fmt::Display;
+
 use interlock_client::Remarks;
 use interlock_i18n::{Message, msg};
-use interlock_record::{Measure, Reason, Severity, hex};
+use interlock_record::hex;
+pub(crate) use interlock_report::gain::grouped as number;
+use interlock_tables::{has_foreign_number, mask_identifiers};
+use interlock_types::identifiers::identifier_in;
 use jiff::tz::TimeZone;
 
-pub(crate) fn measure(measure: Measure) -> Message {
+pub(crate) fn measure(measure: impl Display) -> Message {
     msg!(ui_measure, measure)
 }
 
 /// A measure as an upper limit, where "no restriction" would read as "no limit".
-pub(crate) fn ceiling(measure: impl std::fmt::Display) -> Message {
+pub(crate) fn ceiling(measure: impl Display) -> Message {
     msg!(ui_ceiling, measure, name = msg!(ui_measure, measure))
 }
 
 /// A manual action with its measure, which for an exemption is an upper limit.
-pub(crate) fn manual_action(
-    kind: impl std::fmt::Display,
-    measure: impl std::fmt::Display,
-) -> Message {
+pub(crate) fn manual_action(kind: impl Display, measure: impl Display) -> Message {
     msg!(
         ui_manual_action,
         kind,
@@ -36,11 +38,11 @@ pub(crate) fn act(act: &str, is_withdrawn: bool) -> Message {
     }
 }
 
-pub(crate) fn reason(reason: Reason) -> Message {
+pub(crate) fn reason(reason: impl Display) -> Message {
     msg!(report_reason, reason)
 }
 
-pub(crate) fn severity(severity: Severity) -> Message {
+pub(crate) fn severity(severity: impl Display) -> Message {
     msg!(report_severity, severity)
 }
 
@@ -71,18 +73,42 @@ pub(crate) fn items(items: impl IntoIterator<Item = Message>) -> Option<Message>
 
 /// A sentence for each of a node's remarks, with the remedy for staff. `None` if there are none.
 pub(crate) fn remarks(remarks: &Remarks<'_>, zone: &TimeZone) -> Option<Message> {
-    let messages = remarks.messages(zone).into_iter();
-    messages
-        .map(Message::into_sentence)
+    sentences(
+        remarks
+            .messages(zone)
+            .into_iter()
+            .map(Message::into_sentence),
+    )
+}
+
+/// One sentence after the other, or `None` if there are none.
+pub(crate) fn sentences(sentences: impl IntoIterator<Item = Message>) -> Option<Message> {
+    sentences
+        .into_iter()
         .reduce(|first, next| msg!(ui_sentences, first, next))
 }
 
-/// A whole number with thousands separators.
-pub(crate) fn number(number: impl std::fmt::Display) -> String {
-    let mut text = number.to_string();
-    let first = usize::from(text.starts_with('-'));
-    for at in (first + 1..text.len()).rev().skip(2).step_by(3) {
-        text.insert(at, ',');
+/// A sentence, and any that follow it.
+pub(crate) fn followed_by(first: Message, rest: impl IntoIterator<Item = Message>) -> Message {
+    rest.into_iter()
+        .fold(first, |first, next| msg!(ui_sentences, first, next))
+}
+
+/// The details that are present, on one line. `None` if there are none.
+pub(crate) fn details(
+    details: impl IntoIterator<Item = impl Into<Option<Message>>>,
+) -> Option<Message> {
+    Message::list(
+        details.into_iter().filter_map(Into::into),
+        Message::verbatim(" · "),
+    )
+}
+
+/// A reason as its form shows it again. One that was refused for an identifier is masked.
+pub(crate) fn typed_reason(why: &str) -> String {
+    if identifier_in(why).is_some() || has_foreign_number(why) {
+        mask_identifiers(why)
+    } else {
+        why.to_owned()
     }
-    text
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use askama::Template;
 use axum::extract::Query;
 use axum::http::Uri;
-use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::get;
 use axum::{Form, Router};
 use interlock_client::Measure;
@@ -13,6 +12,7 @@ use interlock_client::v1::{self, Role};
 use interlock_client::view::{AuditVerdict, AuditView, Term, time};
 use interlock_i18n::{Message, msg};
 use interlock_record::unhex;
+use interlock_report::export::act_name;
 use interlock_types::audit::{NO_REASON, RESULTS_REPORT};
 use serde::Deserialize;
 use tonic::Code;
@@ -23,7 +23,7 @@ use super::log_filter::{Conditions, LogFilter};
 use super::reports::today;
 use super::work::handover_reason;
 use crate::effect::EffectSummary;
-use crate::layout::Section;
+use crate::layout::{Section, see};
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
 use crate::{filters, words};
@@ -49,8 +49,8 @@ struct AuditPage<'a> {
     staff: &'a Staff,
     filter: LogFilter,
     notice: Option<Message>,
-    /// The actions to filter by, with their names.
-    acts: Vec<(String, Message)>,
+    /// The actions to filter by.
+    acts: BTreeSet<String>,
     /// Newest first.
     entries: Vec<Entry>,
     is_first_page: bool,
@@ -62,7 +62,6 @@ struct AuditPage<'a> {
 struct Entry {
     view: AuditView,
     act: Message,
-    measure: Option<Term<Measure>>,
     borrower: Option<(Message, String)>,
     /// The request for approval, and who approved it.
     request: Option<Message>,
@@ -118,7 +117,7 @@ async fn audit(
 async fn filter_audit(staff: Staff, Form(mut filter): Form<LogFilter>) -> Page {
     staff.require(ROLES)?;
     match filter.resolve(&staff).await? {
-        None => Ok(Redirect::to(&format!("/audit?{}", filter.query())).into_response()),
+        None => Ok(see(&format!("/audit?{}", filter.query()))),
         Some(problem) => audit_page(&staff, Err(problem), filter, AuditQuery::default()).await,
     }
 }
@@ -140,13 +139,6 @@ async fn audit_page(
 
     let mut acts = BTreeSet::from_iter(found.acts);
     acts.extend(Some(filter.action.clone()).filter(|act| !act.is_empty()));
-    let name = |act: &str| {
-        msg!(
-            ui_log_act,
-            act,
-            other = msg!(ui_audit_act, act, other = msg!(report_act, act))
-        )
-    };
 
     let entries = if notice.is_none() {
         found
@@ -160,10 +152,7 @@ async fn audit_page(
     let page = AuditPage {
         staff,
         filter,
-        acts: acts
-            .into_iter()
-            .map(|act| (act.clone(), name(&act)))
-            .collect(),
+        acts,
         entries,
         is_first_page: query.to.is_none(),
         older: (found.next_start > 0 && notice.is_none()).then_some(found.next_start),
@@ -192,7 +181,7 @@ async fn lookups(
 async fn filter_lookups(staff: Staff, Form(mut filter): Form<LogFilter>) -> Page {
     staff.require(ROLES)?;
     match filter.resolve(&staff).await? {
-        None => Ok(Redirect::to(&format!("/audit/lookups?{}", filter.query())).into_response()),
+        None => Ok(see(&format!("/audit/lookups?{}", filter.query()))),
         Some(problem) => lookups_page(&staff, Err(problem), filter, 0).await,
     }
 }
@@ -213,7 +202,7 @@ async fn lookups_page(
         missing_nodes: BTreeSet::new(),
     };
     match conditions {
-        Ok(conditions) => page.read(staff, conditions.lookups()).await?,
+        Ok(conditions) => page.read(conditions.lookups()).await?,
         Err(notice) => page.notice = Some(notice),
     }
     Ok(staff.page(Section::Reports, &msg!(ui_lookups_title), &page))
@@ -221,8 +210,6 @@ async fn lookups_page(
 
 impl Entry {
     fn new(staff: &Staff, mut entry: v1::AuditEntry) -> Self {
-        let customers = std::mem::take(&mut entry.customers);
-        let approver = Some(std::mem::take(&mut entry.approved_by)).filter(|it| !it.is_empty());
         let effect = entry
             .effect
             .take()
@@ -232,9 +219,13 @@ impl Entry {
         let assignment = entry.assignment.take().unwrap_or_default();
 
         let mut view = AuditView::from(entry);
-        let request = view
-            .approval
-            .map(|id| msg!(ui_audit_request, id = id.to_string(), approver));
+        let request = view.approval.map(|id| {
+            msg!(
+                ui_audit_request,
+                id = id.to_string(),
+                approver = view.approved_by
+            )
+        });
         if view.why == NO_REASON {
             view.why.clear();
         }
@@ -245,18 +236,17 @@ impl Entry {
             ("REPORT", None) => "REPORT_MONTH",
             (act, _) => act,
         };
-        let measure = view.measure;
+
         let act = msg!(ui_audit_act, act, other = words::act(act, view.withdrawn));
         let borrower = view
             .subject
             .as_deref()
             .and_then(unhex)
-            .map(|tag| link(staff, &tag, &customers));
+            .map(|tag| link(staff, &tag, &view.customers));
 
         Self {
             view,
             act,
-            measure,
             borrower,
             request,
             effect,
@@ -268,8 +258,10 @@ impl Entry {
 
 /// The first item with the number of the others, and the owner.
 fn assigned(assignment: &v1::Assignment) -> Vec<Message> {
-    let disputes = assignment.disputes.iter();
-    let disputes = disputes.filter_map(|it| words::record_note(&it.disputed));
+    let disputes = assignment
+        .disputes
+        .iter()
+        .filter_map(|it| words::record_note(&it.disputed));
     let requests = assignment
         .approvals
         .iter()
@@ -292,12 +284,8 @@ impl LookupsPage<'_> {
     }
 
     /// Reads the stream only as far as the page needs.
-    async fn read(
-        &mut self,
-        staff: &Staff,
-        request: v1::ListLookupsRequest,
-    ) -> Result<(), Problem> {
-        let mut parts = staff.client.stream(&request).await?;
+    async fn read(&mut self, request: v1::ListLookupsRequest) -> Result<(), Problem> {
+        let mut parts = self.staff.client.stream(&request).await?;
         let mut to_skip = self.page * LOOKUPS_PER_PAGE;
         while self.lookups.len() <= LOOKUPS_PER_PAGE {
             let part = match parts.next().await {
@@ -315,7 +303,8 @@ impl LookupsPage<'_> {
             let skipped = to_skip.min(part.len());
             to_skip -= skipped;
             let wanted = part.into_iter().skip(skipped).take(LOOKUPS_PER_PAGE + 1);
-            self.lookups.extend(wanted.map(|it| Lookup::new(staff, it)));
+            self.lookups
+                .extend(wanted.map(|it| Lookup::new(self.staff, it)));
         }
         self.has_more = self.lookups.len() > LOOKUPS_PER_PAGE;
         self.lookups.truncate(LOOKUPS_PER_PAGE);
@@ -329,9 +318,10 @@ impl LookupsPage<'_> {
 
 impl Lookup {
     fn new(staff: &Staff, logged: v1::LoggedLookup) -> Self {
-        let at = time(logged.at).and_then(|at| staff.locale.zoned(at));
         Self {
-            at: at.map_or_default(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string()),
+            at: time(logged.at)
+                .and_then(|at| staff.locale.zoned(at))
+                .map_or_default(|at| at.strftime("%Y-%m-%d %H:%M:%S").to_string()),
             caller: logged.caller,
             purpose: translated_purpose(logged.purpose, staff.locale.language),
             consent: logged.consent,

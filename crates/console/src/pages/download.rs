@@ -52,15 +52,19 @@ impl Download {
         }
     }
 
-    /// `name` must be plain ASCII, and never a user's text.
     pub(super) fn send(self, name: &str, content_type: &str) -> Response {
-        let disposition = format!("attachment; filename=\"{name}\"");
-        let headers = [
-            (CONTENT_TYPE, content_type),
-            (CONTENT_DISPOSITION, &disposition),
-        ];
-        (headers, Bytes::from_owner(self)).into_response()
+        attachment(name, content_type, Bytes::from_owner(self))
     }
+}
+
+/// A file to save. `name` must be plain ASCII, and never a user's text.
+pub(super) fn attachment(name: &str, content_type: &str, body: impl Into<Bytes>) -> Response {
+    let disposition = format!("attachment; filename=\"{name}\"");
+    let headers = [
+        (CONTENT_TYPE, content_type),
+        (CONTENT_DISPOSITION, &disposition),
+    ];
+    (headers, body.into()).into_response()
 }
 
 impl Write for Download {

@@ -99,14 +99,13 @@ impl LogFilter {
         let subject = subject
             .transpose()
             .map_err(|_| msg!(ui_problem_not_found_advice))?;
-        let person = self.person.trim().to_owned();
-        let action = self.action.trim().to_owned();
+
         Ok(Conditions {
             from,
             to,
             borrower: subject.map(|it| it.borrower.clone()),
-            person,
-            action,
+            person: self.person.trim().to_owned(),
+            action: self.action.trim().to_owned(),
         })
     }
 
@@ -141,11 +140,10 @@ impl Conditions {
             act: self.action,
             borrower: self.borrower,
         });
-        let from = self.from.map(timestamp);
-        let to = self.to.map(timestamp);
+
         v1::SearchAuditRequest {
-            from,
-            to,
+            from: self.from.map(timestamp),
+            to: self.to.map(timestamp),
             filter,
             ..Default::default()
         }
@@ -161,11 +159,10 @@ impl Conditions {
             caller: self.person,
             purposes,
         });
-        let from = self.from.map(timestamp);
-        let to = self.to.map(timestamp);
+
         v1::ListLookupsRequest {
-            from,
-            to,
+            from: self.from.map(timestamp),
+            to: self.to.map(timestamp),
             filter,
             borrower: self.borrower,
             ..Default::default()

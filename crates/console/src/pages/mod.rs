@@ -14,9 +14,10 @@ mod today;
 mod untold;
 mod work;
 
+use axum::Router;
 use axum::routing::get;
-use axum::{Extension, Router};
 
+pub(crate) use self::work::Claims;
 use crate::layout::Status;
 use crate::problem::Problem;
 use crate::staff::Staff;
@@ -37,6 +38,4 @@ pub(crate) fn routes() -> Router {
         .merge(reports::routes())
         .merge(audit::routes())
         .fallback(async || Problem::NotFound)
-        .layer(Extension(work::Claims::default()))
-        .layer(Extension(action::SubmitLock::default()))
 }

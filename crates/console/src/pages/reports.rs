@@ -19,6 +19,7 @@ use interlock_i18n::{Message, msg};
 use interlock_report::export::{Export, ExportError, Format, MAX_EXCEL_ROWS, Request};
 use interlock_report::month::MonthReport;
 use interlock_report::person::PersonReport;
+use interlock_tables::mask_identifiers;
 use interlock_types::loans::BadLoanCriteria;
 use jiff::ToSpan as _;
 use jiff::civil::{Date, DateTime};
@@ -154,11 +155,9 @@ async fn export(
     let sent = async { download(&staff, &memory, &form.format, form.request(&staff)?).await };
     match sent.await {
         Ok(response) => Ok(response),
-        Err(Failure::Page(problem)) => Err(problem),
-        Err(Failure::Form(problem)) => {
-            // The reason may have been refused for an identifier in it.
-            form.why = interlock_tables::mask_identifiers(&form.why);
-            let page = page(&staff, &form, Some(form_problem(problem)));
+        Err(failure) => {
+            let problem = failure.for_form(&mut form.why)?;
+            let page = page(&staff, &form, Some(problem));
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }
     }
@@ -253,18 +252,18 @@ fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response 
         .first_of_month()
         .series(-1.month())
         .take(count)
-        .enumerate();
-    let months = months.map(|(age, first)| {
-        let month = first
-            .strftime(&msg!(ui_reports_format_month).text(staff.locale.language))
-            .to_string();
-        let label = if age == 0 {
-            msg!(ui_reports_month_running, month)
-        } else {
-            Message::verbatim(month)
-        };
-        (first.strftime("%Y-%m").to_string(), label)
-    });
+        .enumerate()
+        .map(|(age, first)| {
+            let month = first
+                .strftime(&msg!(ui_reports_format_month).text(staff.locale.language))
+                .to_string();
+            let label = if age == 0 {
+                msg!(ui_reports_month_running, month)
+            } else {
+                Message::verbatim(month)
+            };
+            (first.strftime("%Y-%m").to_string(), label)
+        });
     let exports = EXPORTS
         .into_iter()
         .filter(|(_, role)| staff.may(&[*role]))
@@ -276,7 +275,7 @@ fn page(staff: &Staff, form: &ExportForm, problem: Option<Message>) -> Response 
         form,
         problem,
     };
-    staff.page(Section::Reports, &Section::Reports.title(), &page)
+    staff.section_page(Section::Reports, &page)
 }
 
 /// A report, with a policy that allows its own style and nothing else.
@@ -357,14 +356,28 @@ impl ExportForm {
     }
 }
 
+impl Failure {
+    /// The message for a form that is shown again. Masks its reason, which may have been refused for an identifier.
+    fn for_form(self, why: &mut String) -> Result<Message, Problem> {
+        *why = mask_identifiers(why);
+        match self {
+            Self::Form(problem) => Ok(form_problem(problem)),
+            Self::Page(problem) => Err(problem),
+        }
+    }
+}
+
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
-        let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
-        let problem = violations.find_map(|(field, _)| match field.as_str() {
-            "why" => Some("WHY"),
-            "window_days" | "bad_days" => Some("DAYS"),
-            _ => None,
-        });
+        let problem = error
+            .refusal()
+            .into_iter()
+            .flat_map(|it| &it.violations)
+            .find_map(|(field, _)| match field.as_str() {
+                "why" => Some("WHY"),
+                "window_days" | "bad_days" => Some("DAYS"),
+                _ => None,
+            });
         problem.map_or_else(|| Self::Page(error.into()), Self::Form)
     }
 }

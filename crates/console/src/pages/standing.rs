@@ -1,7 +1,5 @@
 //! Loans that have lost a dispute or left their list: how pages find them, and word their standing.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-
 use interlock_client::v1::Role;
 use interlock_client::view::{LoanAbsenceView, LoanStandingView, LoanView};
 use interlock_i18n::{Message, msg};
@@ -43,23 +41,16 @@ impl StandingNote {
                 .chain(absence)
                 .collect(),
             remedy: standing.remedy(),
-            form: has_form.then(|| task(&loan.loan).path(page)),
+            form: has_form.then(|| Task::reinstate(&loan.loan).path(page)),
         })
     }
 }
 
 /// The name and the explanation of each state.
 pub(crate) fn states(staff: &Staff, standing: &LoanStandingView) -> Vec<(Message, Message)> {
-    let states = standing.explanations(|at| staff.locale.date(at));
-    states
+    standing
+        .explanations(|at| staff.locale.date(at))
         .into_iter()
         .map(|(state, text)| (msg!(ui_standing_state, state), text))
         .collect()
-}
-
-/// The task of reinstating a loan. It has a hash of the number, which does not belong in a URL.
-pub(crate) fn task(loan: &str) -> Task {
-    let mut hasher = DefaultHasher::new();
-    loan.hash(&mut hasher);
-    Task::Reinstate(hasher.finish())
 }

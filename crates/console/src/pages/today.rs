@@ -1,7 +1,6 @@
 //! Today: whether the lender is protected, the search box, the top of the work list, and the locks of the last days.
 
 use askama::Template;
-use axum::Extension;
 use interlock_client::Error;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::time;
@@ -10,7 +9,7 @@ use interlock_i18n::{Message, msg};
 use super::borrower::answer::unheard;
 use super::borrower::search::SearchForm;
 use super::policy::{self, Announcement};
-use super::work::{Claims, Kind, Position, Stage, Whose, WorkList, WorkTable};
+use super::work::{Kind, Position, Stage, Whose, WorkList, WorkTable};
 use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{Page, Problem};
 use crate::staff::Staff;
@@ -73,7 +72,7 @@ struct Day {
     lifted_height: u64,
 }
 
-pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> Page {
+pub(super) async fn show(staff: Staff) -> Page {
     let position = Position::start(Kind::All);
     let work = async {
         if !staff.has_work_list() {
@@ -103,7 +102,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         }) => {
             items.truncate(ROWS);
             (
-                Some(WorkTable::new(&staff, &claims, &position, items).await),
+                Some(WorkTable::new(&staff, &position, items).await),
                 overview,
             )
         }
@@ -127,7 +126,7 @@ pub(super) async fn show(staff: Staff, Extension(claims): Extension<Claims>) -> 
         table,
         announcements,
     };
-    Ok(staff.page(Section::Today, &Section::Today.title(), &page))
+    Ok(staff.section_page(Section::Today, &page))
 }
 
 /// It is green only if the node has found nothing.
@@ -142,17 +141,19 @@ fn badge(staff: &Staff, protection: Result<&v1::GetProtectionResponse, &Error>) 
 }
 
 fn risks(staff: &Staff, conditions: Vec<v1::UnprotectedCondition>) -> Vec<Risk> {
-    let risks = conditions.into_iter().map(|condition| Risk {
-        sentence: msg!(
-            unprotected,
-            code = condition.code,
-            count = condition.count,
-            deadline = time(condition.deadline).map(|at| staff.locale.date(at))
-        ),
-        since: time(condition.since).map(|at| staff.locale.time(at)),
-        code: condition.code,
-    });
-    risks.collect()
+    conditions
+        .into_iter()
+        .map(|condition| Risk {
+            sentence: msg!(
+                unprotected,
+                code = condition.code,
+                count = condition.count,
+                deadline = time(condition.deadline).map(|at| staff.locale.date(at))
+            ),
+            since: time(condition.since).map(|at| staff.locale.time(at)),
+            code: condition.code,
+        })
+        .collect()
 }
 
 /// Without a count, the tile still leads to the page.
@@ -185,18 +186,15 @@ fn tiles(
             .map(|it| it.count as u64)
             .sum::<u64>()
     };
+    let listed = |kind, count| (kind, count, incomplete.contains(&kind));
     let requests = open(Kind::Approvals);
     let loans = items.iter().filter(|it| it.kind == Kind::Loans).count() as u64;
 
     // Each count, and whether there may be more.
     let counts = [
-        staff.may(&[Role::Dispute]).then(|| {
-            (
-                Kind::Disputes,
-                open(Kind::Disputes),
-                incomplete.contains(&Kind::Disputes),
-            )
-        }),
+        staff
+            .may(&[Role::Dispute])
+            .then(|| listed(Kind::Disputes, open(Kind::Disputes))),
         (may_review && (staff.four_eyes || requests > 0)).then_some((
             Kind::Approvals,
             requests,
@@ -204,49 +202,35 @@ fn tiles(
         )),
         may_review.then_some((Kind::Remedies, overview.wrongful_count, overview.counting)),
         may_review.then_some((Kind::Reviews, overview.queued, false)),
-        has_cases.then(|| {
-            (
-                Kind::Tell,
-                open(Kind::Tell),
-                incomplete.contains(&Kind::Tell),
-            )
-        }),
-        (loans > 0).then(|| (Kind::Loans, loans, incomplete.contains(&Kind::Loans))),
+        has_cases.then(|| listed(Kind::Tell, open(Kind::Tell))),
+        (loans > 0).then(|| listed(Kind::Loans, loans)),
     ];
-    let tiles = counts
-        .into_iter()
-        .flatten()
-        .map(|(kind, count, has_more)| Tile {
-            count: words::number(count) + if has_more { "+" } else { "" },
-            name: msg!(ui_today_tile, kind = kind.code()),
-            path: Position::start(kind).path(),
-        });
-
-    let waiting = items
-        .iter()
-        .filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
-    let own = Tile {
-        count: words::number(waiting.map(|it| it.count).sum::<usize>()),
-        name: msg!(ui_today_tile, kind = "MINE"),
+    let tile = |count: usize, kind: &str, whose| Tile {
+        count: words::number(count),
+        name: msg!(ui_today_tile, kind),
         path: Position {
-            whose: Whose::Mine,
+            whose,
             ..Position::start(Kind::All)
         }
         .path(),
     };
-    let mut tiles: Vec<_> = tiles.chain(staff.four_eyes.then_some(own)).collect();
 
+    let mut tiles = Vec::new();
     if let count @ 1.. = items.iter().filter(|it| it.is_assigned_to_me()).count() {
-        let position = Position {
-            whose: Whose::Assigned,
-            ..Position::start(Kind::All)
-        };
-        let assigned = Tile {
-            count: words::number(count),
-            name: msg!(ui_today_tile, kind = "ASSIGNED"),
-            path: position.path(),
-        };
-        tiles.insert(0, assigned);
+        tiles.push(tile(count, "ASSIGNED", Whose::Assigned));
+    }
+    for (kind, count, has_more) in counts.into_iter().flatten() {
+        tiles.push(Tile {
+            count: words::number(count) + if has_more { "+" } else { "" },
+            name: msg!(ui_today_tile, kind = kind.code()),
+            path: Position::start(kind).path(),
+        });
+    }
+    if staff.four_eyes {
+        let waiting = items
+            .iter()
+            .filter(|it| it.is_own_request() && it.stage() == Stage::Waiting);
+        tiles.push(tile(waiting.map(|it| it.count).sum(), "MINE", Whose::Mine));
     }
     tiles
 }
@@ -261,7 +245,7 @@ fn days(staff: &Staff, days: &[v1::LockDay]) -> Vec<Day> {
     let height = |count: u64| (count * BAR_HEIGHT).div_ceil(most);
     let day = |counts: &v1::LockDay| Day {
         counts: *counts,
-        date: time(counts.start).map_or_default(|at| staff.locale.date(at)),
+        date: staff.locale.date(time(counts.start)),
         begun_height: height(counts.begun),
         lifted_height: height(counts.lifted),
     };

@@ -90,31 +90,24 @@ impl Untold {
                 lender,
                 words::record_note(&dispute.flag),
             ];
-            let about = Message::list(parts.into_iter().flatten(), Message::verbatim(" · "));
-            let facts: Vec<_> = about
-                .map(|about| (msg!(report_about), about))
-                .into_iter()
-                .collect();
+            let about = words::details(parts).map(|about| (msg!(report_about), about));
             (
                 msg!(ui_history_answered, result = view.state()),
                 view.closed_at,
-                facts,
+                Vec::from_iter(about),
             )
         } else {
             let entry = untold.approval.clone().unwrap_or_default();
             let mut facts = Vec::new();
+            if !entry.requested.is_empty() {
+                facts.push((
+                    msg!(ui_approval_action),
+                    msg!(ui_change_act, act = entry.requested),
+                ));
+            }
             if entry.why != NO_REASON {
                 facts.push((msg!(report_by), Message::verbatim(entry.by)));
                 facts.push((msg!(report_why), msg!(ui_quote, text = entry.why)));
-            }
-            if !entry.requested.is_empty() {
-                facts.insert(
-                    0,
-                    (
-                        msg!(ui_approval_action),
-                        msg!(ui_change_act, act = entry.requested),
-                    ),
-                );
             }
             (
                 words::act(&entry.act, entry.withdrawn),

@@ -34,9 +34,9 @@ impl Caveat {
         let why = words::remarks(&remarks, zone);
         let text = match outcome.result {
             LoanResult::Applied | LoanResult::Held => why?,
-            LoanResult::Unchanged => followed_by(msg!(ui_loan_unchanged), why),
+            LoanResult::Unchanged => words::followed_by(msg!(ui_loan_unchanged), why),
             LoanResult::Superseded if remarks.has(DiagnosticCode::LoanSuperseded) => why?,
-            LoanResult::Superseded => followed_by(msg!(ui_loan_superseded), why),
+            LoanResult::Superseded => words::followed_by(msg!(ui_loan_superseded), why),
             result => no_effect(why, result.name()),
         };
         Some(Self::new(text, &remarks))
@@ -51,8 +51,10 @@ impl Caveat {
     pub(super) fn remove_from(&self, summary: &mut EffectView) {
         summary.no_effect = false;
         summary.warnings.retain(|warning| {
-            let diagnostic = warning.why_diagnostic.as_ref();
-            diagnostic.is_none_or(|it| !self.codes.contains(&it.code))
+            warning
+                .why_diagnostic
+                .as_ref()
+                .is_none_or(|it| !self.codes.contains(&it.code))
         });
     }
 }
@@ -60,13 +62,6 @@ impl Caveat {
 fn no_effect(why: Option<Message>, result: &str) -> Message {
     let why = why.unwrap_or_else(|| Message::verbatim(result));
     msg!(ui_effect_none, why)
-}
-
-fn followed_by(first: Message, next: Option<Message>) -> Message {
-    match next {
-        Some(next) => msg!(ui_sentences, first, next),
-        None => first,
-    }
 }
 
 #[cfg(test)]

@@ -2,10 +2,10 @@
 //! an import, is answered on a page of its own.
 
 use askama::Template;
+use axum::Form;
 use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
-use axum::{Extension, Form};
 use interlock_client::v1;
 use interlock_client::view::{ApprovedEffect, PendingChangeView, PendingItemView};
 use interlock_i18n::{Message, msg};
@@ -17,16 +17,16 @@ use super::reason;
 use super::send::with_effect;
 use super::task::{Task, YES};
 use crate::effect::EffectSummary;
-use crate::filters;
 use crate::layout::{Section, Tone};
-use crate::pages::borrower::subject::masked;
+use crate::pages::borrower::subject::{masked, masked_list};
 use crate::pages::import::history::ImportDetails;
-use crate::pages::work::{Assignable, Claims, Owners, Ownership, Position};
+use crate::pages::work::{Assignable, Owners, Ownership, Position};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
+use crate::{filters, words};
 
-type Address = (Path<u64>, Query<Position>, Extension<Claims>);
+type Address = (Path<u64>, Query<Position>);
 
 #[derive(Deserialize)]
 pub(super) struct Answer {
@@ -82,10 +82,10 @@ impl RequestEffect {
 
     /// Reads the form field.
     pub(super) fn parse(field: Option<&str>) -> Result<Option<v1::EffectSummary>, Problem> {
-        let parsed = field
+        field
             .map(|it| it.parse::<ApprovedEffect>().map(Into::into))
-            .transpose();
-        parsed.map_err(|_| Problem::bad_request())
+            .transpose()
+            .map_err(|_| Problem::bad_request())
     }
 }
 
@@ -103,9 +103,9 @@ async fn form(
     typed_reason: String,
     error: Option<Message>,
 ) -> Page {
-    let (Path(id), Query(position), Extension(claims)) = address;
+    let (Path(id), Query(position)) = address;
     let Some(approval) = staff.client.find_approval(*id).await? else {
-        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(position.item_closed(staff));
     };
 
     let owners = Owners::read(staff).await?;
@@ -131,11 +131,7 @@ async fn form(
     };
     let task = Task::Approval(*id);
     let is_own = approval.own;
-    let claimed_by = if is_own {
-        None
-    } else {
-        claims.claim(staff, &task)
-    };
+    let claimed_by = if is_own { None } else { staff.claim(&task) };
 
     let page = ChangePage {
         task,
@@ -240,13 +236,7 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
     let label = |it: &PendingItemView| match (&it.customers[..], it.subject.as_str()) {
         ([], "") => msg!(ui_audit_details),
         ([], tag) => unregistered(tag),
-        (customers, _) => Message::verbatim(
-            customers
-                .iter()
-                .map(|it| masked(it))
-                .collect::<Vec<_>>()
-                .join(", "),
-        ),
+        (customers, _) => masked_list(customers),
     };
 
     // The items that follow a recall are the flags that it restores.
@@ -281,10 +271,7 @@ pub(super) fn facts(staff: &Staff, change: PendingChangeView) -> Facts {
         (restored > 0).then(|| msg!(ui_approval_restores, count = restored)),
     ];
 
-    let note = notes
-        .into_iter()
-        .flatten()
-        .reduce(|first, next| msg!(ui_sentences, first, next));
+    let note = words::sentences(notes.into_iter().flatten());
     note.map(|it| (msg!(ui_dispute_note), it))
         .into_iter()
         .chain(lines)
@@ -310,9 +297,9 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
         term,
         given(staff.member_name(&it.issuer)).map(Message::verbatim),
         given(&it.reference).map(|it| Message::verbatim(masked(&it))),
-        it.reason.map(|reason| msg!(report_reason, reason)),
+        it.reason.map(words::reason),
         it.severity
-            .map(|severity| msg!(ui_flag_severity, severity = msg!(report_severity, severity))),
+            .map(|severity| msg!(ui_flag_severity, severity = words::severity(severity))),
         loan.map(|it| msg!(report_loan_status, status = it.status)),
         loan.filter(|it| it.days_overdue > 0)
             .map(|it| msg!(days, count = it.days_overdue)),
@@ -327,10 +314,10 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
                 msg!(
                     ui_change_field,
                     field = "MEASURE",
-                    value = msg!(ui_measure, measure)
+                    value = words::measure(measure)
                 )
             }
-            _ => msg!(ui_approval_applied, measure = msg!(ui_measure, measure)),
+            _ => msg!(ui_approval_applied, measure = words::measure(measure)),
         }),
         it.confidence
             .map(|percent| msg!(explain_factor_confidence, percent)),
@@ -342,7 +329,7 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
         it.new_facts
             .then(|| msg!(ui_change_term, term = "NEW_FACTS")),
         it.notice_ref.clone().map(|it| field("NOTICE", it)),
-        crate::words::items(
+        words::items(
             it.added_identifiers
                 .iter()
                 .map(|id_type| msg!(report_id_type, id_type)),
@@ -351,8 +338,7 @@ fn describe(staff: &Staff, act: &str, it: &PendingItemView) -> Message {
         given(&it.former_subject)
             .map(|it| msg!(ui_change_field, field = "FORMER", value = unregistered(&it))),
     ];
-    Message::list(parts.into_iter().flatten(), Message::verbatim(" · "))
-        .unwrap_or_else(|| Message::verbatim("–"))
+    words::details(parts).unwrap_or_else(|| Message::verbatim("–"))
 }
 
 fn unregistered(tag: &str) -> Message {

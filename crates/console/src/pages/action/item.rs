@@ -2,16 +2,16 @@
 
 use interlock_client::term::wire;
 use interlock_client::view::{ActKind, DisputeView, EndingView, Term, time};
-use interlock_client::{Error, Measure, v1};
+use interlock_client::{Error, Measure, Time, v1};
 use interlock_i18n::{Message, msg};
-use interlock_record::{ActivityKind, hex, unhex};
+use interlock_record::{ActivityKind, hex};
 use interlock_report::history::FlagHistory;
 use interlock_types::audit::NO_REASON;
 
 use super::{Task, Work};
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::flags::own_case;
-use crate::pages::borrower::subject::masked;
+use crate::pages::borrower::subject::{masked, masked_list};
 use crate::pages::untold::{ResultGroup, Untold};
 use crate::pages::work::{Assignable, Owners, Ownership};
 use crate::staff::Staff;
@@ -51,8 +51,8 @@ pub(super) async fn facts(
             )
         }
         Task::DisputeActivity(kind) => Some(case.map_or_default(|it| activities(it, *kind))),
-        Task::Answer(id) => {
-            let Some(open) = own_dispute(staff, unhex(id).unwrap_or_default()).await? else {
+        Task::Answer(_) => {
+            let Some(open) = answered(staff, task).await? else {
                 return Ok(None);
             };
             let original = match case.and_then(|case| case.original_of(&open)) {
@@ -65,16 +65,14 @@ pub(super) async fn facts(
         Task::Told(id) => ResultGroup::find(&staff.client, *id)
             .await?
             .map(|it| Untold::new(staff, &it).facts),
-        Task::Remedy(id) => {
-            let open = staff
-                .client
-                .call(&v1::GetOverviewRequest {})
-                .await?
-                .wrongful;
-            open.into_iter()
-                .find(|it| it.id == *id)
-                .map(|it| wrongful(staff, it))
-        }
+        Task::Remedy(id) => staff
+            .client
+            .call(&v1::GetOverviewRequest {})
+            .await?
+            .wrongful
+            .into_iter()
+            .find(|it| it.id == *id)
+            .map(|it| wrongful(staff, it)),
         // A loan that can still be reinstated has its own facts.
         Task::Reinstate(_) => None,
         _ => Some(Vec::new()),
@@ -91,33 +89,30 @@ pub(super) async fn awaits_approval(
         return Ok(true);
     }
     // Staff can answer disputes without the right to read a case.
-    let Task::Answer(id) = task else {
-        return Ok(false);
-    };
-    let open = own_dispute(staff, unhex(id).unwrap_or_default()).await?;
+    let open = answered(staff, task).await?;
     Ok(open.is_some_and(|it| it.pending_answer != 0))
 }
 
 /// `None` unless the task is on an open dispute or request.
 pub(super) async fn ownership(work: &Work) -> Result<Option<Ownership>, Error> {
-    let item = match &work.task {
-        Task::Answer(id) => {
-            let open = own_dispute(&work.staff, unhex(id).unwrap_or_default()).await?;
-            open.as_ref().and_then(Assignable::dispute)
-        }
-        _ => work.assignable.clone(),
-    };
-    let Some(item) = item else {
+    let open = answered(&work.staff, &work.task).await?;
+    let dispute = open.as_ref().and_then(Assignable::dispute);
+    let Some(item) = dispute.or(work.assignable.clone()) else {
         return Ok(None);
     };
     let owners = Owners::read(&work.staff).await?;
     Ok(owners.of(&work.staff, &work.position, &[item]))
 }
 
-pub(super) async fn own_dispute(
-    staff: &Staff,
-    flag: Vec<u8>,
-) -> Result<Option<v1::OpenDispute>, Error> {
+/// The open dispute that a task answers, if it answers one.
+pub(super) async fn answered(staff: &Staff, task: &Task) -> Result<Option<v1::OpenDispute>, Error> {
+    match task {
+        Task::Answer(_) => own_dispute(staff, task.flag()).await,
+        _ => Ok(None),
+    }
+}
+
+async fn own_dispute(staff: &Staff, flag: Vec<u8>) -> Result<Option<v1::OpenDispute>, Error> {
     let request = v1::ListDisputesRequest {
         own_only: true,
         flag,
@@ -141,7 +136,7 @@ pub(crate) fn requested(staff: &Staff, approval: &v1::Approval) -> Message {
         return msg!(ui_task, task = task.code());
     }
     let measure = Term::<Measure>::from_wire(approval.measure);
-    let until = time(approval.until).map_or_default(|at| staff.locale.date(at));
+    let until = staff.locale.date(time(approval.until));
     msg!(
         ui_approval_request,
         action = words::manual_action(kind, measure),
@@ -158,15 +153,12 @@ pub(crate) fn awaiting(staff: &Staff, approval: &v1::Approval) -> Message {
     )
 }
 
-fn at(staff: &Staff, at: Option<interlock_client::Time>) -> Message {
-    Message::verbatim(at.map_or_default(|at| staff.locale.time(at)))
+fn at(staff: &Staff, at: Option<Time>) -> Message {
+    Message::verbatim(staff.locale.time(at))
 }
 
 fn review(staff: &Staff, item: &v1::QueueItem) -> Facts {
-    let measure = msg!(
-        ui_measure,
-        measure = Term::<Measure>::from_wire(item.measure)
-    );
+    let measure = words::measure(Term::<Measure>::from_wire(item.measure));
     vec![
         (msg!(ui_queue_proposed), measure),
         (msg!(ui_queue_since), at(staff, time(item.since))),
@@ -198,18 +190,10 @@ pub(super) fn approval(staff: &Staff, approval: &v1::Approval) -> Facts {
 
 fn wrongful(staff: &Staff, measure: v1::WrongfulMeasure) -> Facts {
     let ending = EndingView::from(measure.ending.unwrap_or_default());
-    let customers = measure
-        .customers
-        .iter()
-        .map(|it| masked(it))
-        .collect::<Vec<_>>()
-        .join(", ");
+
     vec![
-        (msg!(report_customer), Message::verbatim(customers)),
-        (
-            msg!(report_measure_title),
-            msg!(ui_measure, measure = ending.measure),
-        ),
+        (msg!(report_customer), masked_list(&measure.customers)),
+        (msg!(report_measure_title), words::measure(ending.measure)),
         (msg!(report_since), at(staff, ending.since)),
         (msg!(report_lifted), at(staff, ending.at)),
         (
@@ -225,7 +209,7 @@ fn flag(staff: &Staff, case: &Case, history: &FlagHistory) -> Facts {
         (msg!(report_lender), Message::verbatim(&history.issuer_name)),
         (
             msg!(report_reason_title),
-            msg!(report_reason, reason = history.flag.reason),
+            words::reason(history.flag.reason),
         ),
         (msg!(report_reported), at(staff, history.flag.time)),
         (
@@ -270,11 +254,7 @@ fn activities(case: &Case, only: Option<ActivityKind>) -> Facts {
 /// The record that a dispute named, and the lender that forwarded it.
 fn origin(staff: &Staff, dispute: &v1::OpenDispute) -> Facts {
     let mut facts = Vec::new();
-    if let Some(observed_at) = time(dispute.activity_at) {
-        let kind = match dispute.shared_id_type {
-            0 => Term::from_wire(dispute.activity_kind),
-            _ => Term::Known(ActivityKind::Applied),
-        };
+    if let Some((kind, observed_at)) = disputed_activity(dispute) {
         facts.push((msg!(report_activity, kind), at(staff, Some(observed_at))));
     }
     if !dispute.disputed.is_empty() {
@@ -295,16 +275,11 @@ fn origin(staff: &Staff, dispute: &v1::OpenDispute) -> Facts {
 }
 
 fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
-    let reference = |text: &str| match text {
-        "" => msg!(report_loan_unnumbered),
-        text => Message::verbatim(masked(text)),
-    };
-    let others = dispute.other_cases.iter().map(|it| reference(&it.case_ref));
     let facts = [
         (msg!(report_about), Some(disputed(dispute))),
         (
             msg!(report_case),
-            (!dispute.case_ref.is_empty()).then(|| reference(&dispute.case_ref)),
+            (!dispute.case_ref.is_empty()).then(|| Message::verbatim(masked(&dispute.case_ref))),
         ),
         (
             msg!(ui_dispute_ground),
@@ -312,17 +287,14 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
         ),
         (msg!(report_opened), Some(at(staff, dispute.since))),
         (msg!(report_deadline), Some(at(staff, dispute.deadline))),
-        (msg!(ui_dispute_other_cases), words::items(others)),
+        (msg!(ui_dispute_other_cases), other_cases(dispute)),
         (
             msg!(ui_dispute_note),
             dispute
                 .moot
                 .then(|| msg!(diagnostic_dispute_moot, deadline = None::<Message>)),
         ),
-        (
-            msg!(ui_dispute_note),
-            shared(dispute).map(|identifier| msg!(ui_dispute_link, identifier)),
-        ),
+        (msg!(ui_dispute_note), link_note(dispute)),
     ];
     facts
         .into_iter()
@@ -330,10 +302,37 @@ fn dispute(staff: &Staff, dispute: &DisputeView) -> Facts {
         .collect()
 }
 
+/// The kind and the time of the application or loan that a dispute names.
+pub(crate) fn disputed_activity(dispute: &v1::OpenDispute) -> Option<(Term<ActivityKind>, Time)> {
+    let kind = match dispute.shared_id_type {
+        0 => Term::from_wire(dispute.activity_kind),
+        _ => Term::Known(ActivityKind::Applied),
+    };
+    Some((kind, time(dispute.activity_at)?))
+}
+
+/// The other cases that the answer to a dispute would end.
+pub(crate) fn other_cases(dispute: &DisputeView) -> Option<Message> {
+    words::items(
+        dispute
+            .other_cases
+            .iter()
+            .map(|it| match it.case_ref.as_str() {
+                "" => msg!(report_loan_unnumbered),
+                number => Message::verbatim(masked(number)),
+            }),
+    )
+}
+
+/// The note on a dispute of the use of an identifier.
+pub(crate) fn link_note(dispute: &DisputeView) -> Option<Message> {
+    shared(dispute).map(|identifier| msg!(ui_dispute_link, identifier))
+}
+
 /// What a dispute is about.
 pub(crate) fn disputed(dispute: &DisputeView) -> Message {
     match (dispute.reason, shared(dispute)) {
-        (Some(reason), _) => msg!(report_reason, reason),
+        (Some(reason), _) => words::reason(reason),
         (None, Some(identifier)) => msg!(report_disputed_identifier, identifier),
         (None, None) => msg!(ui_dispute_activity),
     }

@@ -9,7 +9,6 @@ mod item;
 mod reinstate;
 mod request;
 mod send;
-mod submit_lock;
 mod task;
 
 use askama::Template;
@@ -17,26 +16,26 @@ use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use axum::routing::get;
-use axum::{Extension, Form, Router};
+use axum::{Form, Router};
 use interlock_client::term::from_wire;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Borrower, Error, IdType, Time, identifier, v1};
 use interlock_i18n::{Message, msg};
-use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in, unhex};
-use interlock_tables::{has_foreign_number, mask_identifiers};
+use interlock_record::{ActivityKind, Outcome, Span, StatementId, normalise_in};
 use interlock_types::audit::MAX_WHY_BYTES;
-use interlock_types::identifiers::{identifier_in, refused_identifier};
+use interlock_types::identifiers::refused_identifier;
 use jiff::civil::Date;
 use serde::Deserialize;
 
 use self::change::RequestEffect;
 use self::effect::Effect;
 use self::item::Facts;
-pub(crate) use self::item::{awaiting, disputed, requested};
+pub(crate) use self::item::{
+    awaiting, disputed, disputed_activity, link_note, other_cases, requested,
+};
 use self::reinstate::{ANY_NOTICE, Reinstatement};
 pub(crate) use self::request::Request;
 use self::request::Terms;
-pub(crate) use self::submit_lock::SubmitLock;
 pub(crate) use self::task::Task;
 use self::task::{Choice, YES};
 use super::borrower::answer::Answer;
@@ -45,12 +44,12 @@ use super::borrower::flags::Flags;
 use super::borrower::search::SearchForm;
 use super::borrower::subject::{self, Subject};
 use super::reports::instant;
-use super::work::{Assignable, Claims, Ownership, Position};
-use crate::filters;
+use super::work::{Assignable, Ownership, Position};
 use crate::layout::{CASE_ROLES, Section};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 /// The end date that the form suggests.
 const SUGGESTED_PERIOD: Span = Span::from_days(30);
@@ -71,7 +70,7 @@ struct Target {
 }
 
 /// The form's fields.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 struct Entries {
     #[serde(default)]
     choice: String,
@@ -132,7 +131,7 @@ struct ActionPage<'a> {
     has_one_effect: bool,
     /// Whether every choice needs a second person, which is then said once.
     needs_approval: bool,
-    context: Option<(Answer<'a>, Flags<'a>)>,
+    context: Option<Context<'a>>,
     /// The colleague who has this item open.
     claimed_by: Option<String>,
     ownership: Option<Ownership>,
@@ -142,27 +141,37 @@ struct ActionPage<'a> {
     earliest_end: String,
 }
 
+/// The borrower's answer and flags, beside a form.
+struct Context<'a> {
+    answer: Answer<'a>,
+    flags: Flags<'a>,
+}
+
+impl<'a> Context<'a> {
+    fn new(staff: &Staff, subject: &'a Subject, case: &'a Case) -> Self {
+        Self {
+            answer: Answer::new(staff, subject, case),
+            flags: Flags::new(staff, case, None),
+        }
+    }
+}
+
 type Address = (Path<(String, String)>, Query<Target>, Query<Position>);
 
-async fn show(staff: Staff, address: Address, Extension(claims): Extension<Claims>) -> Page {
+async fn show(staff: Staff, address: Address) -> Page {
     let work = Work::open(staff, address).await?;
     // A requester who looks at their request must not keep it from the approvers.
     let claimed_by = if work.is_own_request() {
         None
     } else {
-        claims.claim(&work.staff, &work.task)
+        work.staff.claim(&work.task)
     };
     work.form(&work.blank(), None, claimed_by).await
 }
 
-async fn submit(
-    staff: Staff,
-    address: Address,
-    Extension(lock): Extension<SubmitLock>,
-    Form(entries): Form<Entries>,
-) -> Page {
-    let turn = lock.acquire(&staff).await;
-    let work = Work::open(staff, address).await?;
+async fn submit(staff: Staff, address: Address, Form(entries): Form<Entries>) -> Page {
+    let turn = staff.take_turn().await;
+    let work = Work::open(staff.clone(), address).await?;
     let refuse = async |status: StatusCode, error| {
         Ok((status, work.form(&entries, Some(error), None).await?).into_response())
     };
@@ -239,12 +248,23 @@ async fn submit(
         Err(error) => return refuse(StatusCode::CONFLICT, problem::describe(&error)).await,
     };
 
-    let path = match entries.next.and(work.position.next_path()) {
-        Some(next) => next,
-        None => work.back(),
-    };
+    let path = entries
+        .next
+        .and(work.position.next_path())
+        .unwrap_or_else(|| work.back());
     let notice = msg!(ui_done, subject = work.subject.label, result);
     Ok(work.staff.redirect(&path, tone, notice))
+}
+
+/// How the lenders in the dispute of a record exchange documents. `task` is a [`Task::code`].
+pub(crate) fn evidence(record: &[u8], task: &str) -> Message {
+    let is_at_counter = StatementId::from_slice(record).is_some_and(StatementId::is_of_counter);
+    let task = if is_at_counter {
+        "ANSWER_AT_COUNTER"
+    } else {
+        task
+    };
+    msg!(ui_dispute_evidence, task)
 }
 
 /// A reason as one line. The node checks it too, but answers only in English.
@@ -318,17 +338,10 @@ impl Work {
 
     fn blank(&self) -> Entries {
         Entries {
-            choice: String::new(),
-            why: String::new(),
             until: self.day(SUGGESTED_PERIOD),
-            id_type: String::new(),
-            identifier: String::new(),
-            notice_ref: String::new(),
-            questioned: String::new(),
             seen: self.case.as_ref().map(|case| case.audit_head),
-            effect: None,
             key: secret(),
-            next: None,
+            ..Entries::default()
         }
     }
 
@@ -351,20 +364,21 @@ impl Work {
                 .iter()
                 .all(|(_, effect)| effect.as_ref().is_ok_and(|it| it.needs_approval));
 
-        let requests = self.case.iter().flat_map(|case| &case.approvals);
-        let requests = requests.filter(|it| self.task != Task::Approval(it.id));
+        let requests = self
+            .case
+            .iter()
+            .flat_map(|case| &case.approvals)
+            .filter(|it| self.task != Task::Approval(it.id));
         let page = ActionPage {
             work: self,
             entries,
             has_one_effect,
             needs_approval,
             choices,
-            context: self.case.as_ref().map(|case| {
-                (
-                    Answer::new(&self.staff, &self.subject, case),
-                    Flags::new(&self.staff, case, None),
-                )
-            }),
+            context: self
+                .case
+                .as_ref()
+                .map(|case| Context::new(&self.staff, &self.subject, case)),
             claimed_by,
             ownership: item::ownership(self).await?,
             requests: requests
@@ -421,10 +435,7 @@ impl Work {
             }
         }
 
-        if let Task::Answer(id) = &self.task
-            && let Some(dispute) =
-                item::own_dispute(&self.staff, unhex(id).unwrap_or_default()).await?
-        {
+        if let Some(dispute) = item::answered(&self.staff, &self.task).await? {
             for (choice, effect) in &mut choices {
                 if let (Ok(outcome), Ok(effect)) = (choice.value.parse(), effect) {
                     let warning;
@@ -448,8 +459,10 @@ impl Work {
     }
 
     fn is_own_request(&self) -> bool {
-        let mut approvals = self.case.iter().flat_map(|case| &case.approvals);
-        approvals.any(|it| it.own && self.task == Task::Approval(it.id))
+        self.case
+            .iter()
+            .flat_map(|case| &case.approvals)
+            .any(|it| it.own && self.task == Task::Approval(it.id))
     }
 
     /// The person as the request names them. The dispute of an identifier has a document and the typed
@@ -460,8 +473,9 @@ impl Work {
         }
         let preferred = self.case.iter().flat_map(|case| &case.preferred_identifier);
         let mut known = self.subject.borrower.identifiers.iter().chain(preferred);
-        let document = known.find(|it| from_wire(it.id_type).is_some_and(IdType::is_document));
-        let document = document.ok_or_else(|| msg!(ui_dispute_needs_document))?;
+        let document = known
+            .find(|it| from_wire(it.id_type).is_some_and(IdType::is_document))
+            .ok_or_else(|| msg!(ui_dispute_needs_document))?;
         let value = entries.identifier.trim();
         let id_type = SearchForm::TYPES
             .into_iter()
@@ -476,11 +490,9 @@ impl Work {
     }
 
     fn terms(&self, until: Option<Time>) -> Terms<'_> {
-        let queued = self.case.as_ref().and_then(|case| case.queued(&self.task));
-        let borrower = &self.subject.borrower;
         Terms {
-            borrower,
-            queued,
+            borrower: &self.subject.borrower,
+            queued: self.case.as_ref().and_then(|case| case.queued(&self.task)),
             until,
             loan: self.reinstatement.as_ref().map_or("", |it| &it.loan.loan),
             notice_ref: "",
@@ -529,34 +541,25 @@ impl ActionPage<'_> {
     /// How the lenders in a dispute exchange documents.
     fn evidence(&self) -> Message {
         let task = &self.work.task;
-        let id = unhex(&task.item()).and_then(|id| StatementId::from_slice(&id));
-        let is_at_counter = id.is_some_and(StatementId::is_of_counter);
-        msg!(
-            ui_dispute_evidence,
-            task = if is_at_counter {
-                "ANSWER_AT_COUNTER"
-            } else {
-                task.code()
-            }
-        )
+        evidence(&task.flag(), task.code())
     }
 
     /// Links that narrow a dispute to applications or to loans, if the person may have both.
     fn scopes(&self) -> Vec<(Message, String)> {
         let Work {
             staff,
-            task,
+            task: Task::DisputeActivity(chosen),
             case,
             page,
             ..
-        } = self.work;
+        } = self.work
+        else {
+            return Vec::new();
+        };
         let has_both = staff.uses_counter
             || case
                 .as_ref()
                 .is_some_and(|it| it.disputable_activities.len() > 1);
-        let Task::DisputeActivity(chosen) = task else {
-            return Vec::new();
-        };
         if !has_both {
             return Vec::new();
         }
@@ -570,15 +573,5 @@ impl ActionPage<'_> {
             (label, Task::DisputeActivity(kind).path(page))
         });
         links.collect()
-    }
-
-    /// The reason that was entered. One that was refused for its identifier comes back masked.
-    fn why(&self) -> String {
-        let why = &self.entries.why;
-        if identifier_in(why).is_some() || has_foreign_number(why) {
-            mask_identifiers(why)
-        } else {
-            why.clone()
-        }
     }
 }

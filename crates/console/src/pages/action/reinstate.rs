@@ -11,8 +11,8 @@ use super::item::Facts;
 use crate::pages::borrower::case::Case;
 use crate::pages::borrower::subject::masked;
 use crate::pages::standing;
-use crate::problem;
 use crate::staff::Staff;
+use crate::{problem, words};
 
 /// Stands in for the notice in the form's first preview, before anything is typed.
 pub(super) const ANY_NOTICE: &str = "(new notice)";
@@ -38,13 +38,20 @@ impl Reinstatement {
 
         // After a lapse, the node lists a loan only once it has been reported again.
         let request = v1::ListDisputedLoansRequest {};
-        let all = staff.client.call(&request).await?.loans;
-        let listed = all.into_iter().find(|it| standing::task(&it.loan) == *task);
+        let listed = staff
+            .client
+            .call(&request)
+            .await?
+            .loans
+            .into_iter()
+            .find(|it| Task::reinstate(&it.loan) == *task);
         let loan = if let Some(listed) = &listed {
             staff.client.loans(vec![listed.loan.clone()]).await?.pop()
         } else {
-            let mut loans = case.iter().flat_map(|it| &it.loans);
-            loans.find(|it| standing::task(&it.loan) == *task).cloned()
+            case.iter()
+                .flat_map(|it| &it.loans)
+                .find(|it| Task::reinstate(&it.loan) == *task)
+                .cloned()
         };
 
         Ok(loan.and_then(|loan| {
@@ -61,15 +68,17 @@ impl Reinstatement {
         let loan = &self.loan;
         let status = msg!(report_loan_status, status = loan.status);
         let days = (loan.days_overdue > 0).then(|| msg!(days, count = loan.days_overdue));
-        let state = Message::list([status].into_iter().chain(days), Message::verbatim(" · "))
-            .expect("the list has the status");
-        let date = loan.as_of.map(|at| staff.locale.date(at));
+        let state = words::details([Some(status), days]).expect("the list has the status");
 
         let mut facts = vec![
             (msg!(ui_loan_number), Message::verbatim(masked(&loan.loan))),
             (
                 msg!(ui_standing_latest),
-                msg!(ui_standing_report, state, date = date.unwrap_or_default()),
+                msg!(
+                    ui_standing_report,
+                    state,
+                    date = staff.locale.date(loan.as_of)
+                ),
             ),
         ];
         facts.extend(standing::states(staff, &self.standing));
@@ -79,8 +88,11 @@ impl Reinstatement {
     /// The effect of reinstating the loan with this notice, or why the node would refuse.
     pub(super) async fn preview(&self, staff: &Staff, notice_ref: &str) -> Result<Effect, Message> {
         let request = PreviewLoans(request(&self.loan.loan, notice_ref));
-        let preview = staff.client.call(&request).await;
-        let mut preview = preview.map_err(|error| problem::describe(&error))?;
+        let mut preview = staff
+            .client
+            .call(&request)
+            .await
+            .map_err(|error| problem::describe(&error))?;
         let needs_approval = preview.needs_approval();
         let summary = preview.effect.take();
         let Some(outcome) = LoanOutcomeView::all(preview).pop() else {

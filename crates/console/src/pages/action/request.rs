@@ -4,7 +4,6 @@ use interlock_client::term::wire;
 use interlock_client::v1::preview_action_request::Action;
 use interlock_client::{Time, timestamp, v1};
 use interlock_i18n::Message;
-use interlock_record::unhex;
 
 use super::reinstate;
 use super::task::{Choice, Task, YES};
@@ -74,7 +73,7 @@ impl Request {
             since,
             ..
         } = terms.queued.cloned().unwrap_or_default();
-        let flag = unhex(&task.item()).unwrap_or_default();
+        let flag = task.flag();
         let is_yes = choice.value == YES;
         let lift = |kind: v1::ActKind| {
             let borrower = borrower.clone();

@@ -48,8 +48,9 @@ impl Request {
             Self::Loan(request) => {
                 let mut response = client.call(&request).await?;
                 let mut effect = response.effect.take().map(EffectView::from);
-                let outcomes = LoanOutcomeView::all(response);
-                let caveat = outcomes.iter().find_map(|it| Caveat::of_loan(it, zone));
+                let caveat = LoanOutcomeView::all(response)
+                    .iter()
+                    .find_map(|it| Caveat::of_loan(it, zone));
                 let notice =
                     warned(caveat, effect.as_mut()).unwrap_or((Tone::Done, msg!(ui_done_loan)));
                 return Ok(with_effect(notice, effect, zone));
@@ -62,10 +63,10 @@ impl Request {
                     zone,
                 ));
             }
-            Self::Reject(request) => client
-                .call(&request)
-                .await
-                .map(|_| msg!(ui_done_rejected))?,
+            Self::Reject(request) => {
+                client.call(&request).await?;
+                msg!(ui_done_rejected)
+            }
             Self::ConfirmList(list) => {
                 let request = v1::ReportLoansRequest {
                     list: Some(list),
@@ -82,15 +83,16 @@ impl Request {
             }
             Self::Told(id) => {
                 let group = ResultGroup::find(client, id).await?;
-                for earlier in group.map_or_default(|it| it.earlier) {
-                    let mark = v1::MarkToldRequest {
-                        id: earlier.id,
-                        by: by.clone(),
-                        why: why.clone(),
-                    };
-                    client.call(&mark).await?;
+                let earlier = group.map_or_default(|it| it.earlier);
+                for id in earlier.iter().map(|it| it.id).chain([id]) {
+                    client
+                        .call(&v1::MarkToldRequest {
+                            id,
+                            by: by.clone(),
+                            why: why.clone(),
+                        })
+                        .await?;
                 }
-                client.call(&v1::MarkToldRequest { id, by, why }).await?;
                 msg!(ui_done_recorded)
             }
             Self::Brake(request) => {
@@ -182,14 +184,13 @@ async fn recall(
     // The request stays as it was previewed.
     let (preview, plan) = client.prepare_restore(&mut request.clone()).await?;
     let key = request.idempotency_key.clone();
-    // The recall's effect is not shown, because the restore changes it.
-    let recalled = match plan.order {
-        RestoreOrder::WithoutRecall => (Tone::Done, msg!(ui_done_published)),
-        // A form that is sent twice finds nothing left to do.
-        _ if preview.summary.flags == 0 && preview.replaced.is_empty() => {
-            (Tone::Done, msg!(ui_done_published))
-        }
-        _ => outcome(&client.recall(request).await?, None, zone),
+    // A form that is sent twice finds nothing left to do.
+    let is_done = preview.summary.flags == 0 && preview.replaced.is_empty();
+    let recalled = if is_done || plan.order == RestoreOrder::WithoutRecall {
+        (Tone::Done, msg!(ui_done_published))
+    } else {
+        // The recall's effect is not shown, because the restore changes it.
+        outcome(&client.recall(request).await?, None, zone)
     };
     let mut restore = client.restore(&preview, &key);
     while restore.next().await?.is_some() {}
@@ -247,8 +248,10 @@ fn published(mut done: WithEffect<PublishView>, zone: &TimeZone) -> Notice {
 }
 
 fn outcome(view: &PublishView, effect: Option<&mut EffectView>, zone: &TimeZone) -> Notice {
-    let mut outcomes = view.outcomes.iter();
-    let caveat = outcomes.find_map(|it| Caveat::of_statement(it, zone));
+    let caveat = view
+        .outcomes
+        .iter()
+        .find_map(|it| Caveat::of_statement(it, zone));
     match warned(caveat, effect) {
         Some(notice) => notice,
         None if view.simulated => (Tone::Warning, msg!(ui_done_simulated)),

@@ -1,6 +1,6 @@
 //! The actions that staff can take, and the choices that each offers.
 
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::hash::{DefaultHasher, Hash, Hasher as _};
 
 use interlock_client::Measure;
 use interlock_client::term::{Vocabulary, wire};
@@ -39,7 +39,7 @@ pub(crate) enum Task {
     /// Answer the dispute of a flag.
     Answer(String),
     Withdraw(String),
-    /// Reinstate a loan; see [`crate::pages::standing::task`].
+    /// Reinstate a loan; see [`Self::reinstate`].
     Reinstate(u64),
     /// Mark a wrongful measure as remedied.
     Remedy(u64),
@@ -59,9 +59,12 @@ pub(super) struct Choice {
 impl Task {
     /// The review of a queue item. Its id changes with the proposal, and does not reveal the tag.
     pub(crate) fn review(item: &v1::QueueItem) -> Self {
-        let mut hasher = DefaultHasher::new();
-        (&item.subject, item.measure, item.since).hash(&mut hasher);
-        Self::Review(hasher.finish())
+        Self::Review(hash(&(&item.subject, item.measure, item.since)))
+    }
+
+    /// The reinstatement of a loan. It has a hash of the number, which does not belong in a URL.
+    pub(crate) fn reinstate(loan: &str) -> Self {
+        Self::Reinstate(hash(&loan))
     }
 
     /// The inverse of [`Self::path`].
@@ -101,6 +104,12 @@ impl Task {
         format!("{page}/action/{}?item={}", self.name(), self.item())
     }
 
+    /// The inverse of [`Self::key`].
+    pub(crate) fn from_key(key: &str) -> Option<Self> {
+        let (name, item) = key.split_once(':')?;
+        Self::parse(name, item)
+    }
+
     /// Its name and item in one word, for a form or a query.
     pub(crate) fn key(&self) -> String {
         format!("{}:{}", self.name(), self.item())
@@ -110,7 +119,7 @@ impl Task {
         self.code().to_lowercase().replace('_', "-")
     }
 
-    pub(super) fn item(&self) -> String {
+    fn item(&self) -> String {
         match self {
             Self::Review(id)
             | Self::Approval(id)
@@ -121,6 +130,11 @@ impl Task {
             Self::Dispute(flag) | Self::Answer(flag) | Self::Withdraw(flag) => flag.clone(),
             _ => String::new(),
         }
+    }
+
+    /// The id of the record that it is about.
+    pub(super) fn flag(&self) -> Vec<u8> {
+        unhex(&self.item()).unwrap_or_default()
     }
 
     /// Its variant in the catalogue.
@@ -181,56 +195,59 @@ impl Task {
             number: 0,
         };
         let yes = plain(YES, msg!(ui_task_submit, task = self.code()));
-        let measures = |up_to: Measure, name: fn(&'static str) -> Message| {
-            let measures = Measure::ALL.iter().copied().filter(move |it| *it <= up_to);
-            terms(measures, name)
-        };
+        let ground = |ground| msg!(ui_choice_ground, ground);
         match self {
             Self::Review(_) | Self::Approval(_) => {
                 let label = |choice| msg!(ui_choice_decide, choice);
                 vec![plain(YES, label(YES)), plain(NO, label(NO))]
             }
-            Self::Exempt => measures(Measure::Freeze, words::ceiling),
-            Self::Override => measures(Measure::Lock, |measure| msg!(ui_measure, measure)),
+            Self::Exempt => terms(
+                Measure::ALL.iter().filter(|it| **it <= Measure::Freeze),
+                words::ceiling,
+            ),
+            Self::Override => terms(
+                Measure::ALL.iter().filter(|it| **it <= Measure::Lock),
+                words::measure,
+            ),
             Self::Dispute(_) | Self::DisputeActivity(_) => {
-                let grounds = DisputeGround::ALL.iter().copied();
-                terms(grounds, |ground| msg!(ui_choice_ground, ground))
-                    .into_iter()
-                    .chain([yes])
-                    .collect()
+                let mut choices = terms(DisputeGround::ALL, ground);
+                choices.push(yes);
+                choices
             }
             Self::DisputeIdentifier => {
-                let grounds = DisputeGround::ALL
-                    .iter()
-                    .copied()
-                    .filter(|it| *it != DisputeGround::Repaid);
-                terms(grounds, |ground| msg!(ui_choice_ground, ground))
+                let grounds = DisputeGround::ALL.iter();
+                terms(grounds.filter(|it| **it != DisputeGround::Repaid), ground)
             }
-            Self::Answer(_) => terms(Outcome::ALL.iter().copied(), |outcome| {
-                msg!(ui_choice_outcome, outcome)
-            }),
+            Self::Answer(_) => terms(Outcome::ALL, |outcome| msg!(ui_choice_outcome, outcome)),
             Self::Withdraw(_) => {
                 let causes = [
                     WithdrawCause::Error,
                     WithdrawCause::Repaid,
                     WithdrawCause::Other,
                 ];
-                terms(causes.into_iter(), |cause| msg!(ui_choice_cause, cause))
+                terms(&causes, |cause| msg!(ui_choice_cause, cause))
             }
             _ => vec![yes],
         }
     }
 }
 
-fn terms<T: Vocabulary>(
-    terms: impl Iterator<Item = T>,
+fn terms<'a, T: Vocabulary + 'a>(
+    terms: impl IntoIterator<Item = &'a T>,
     label: impl Fn(&'static str) -> Message,
 ) -> Vec<Choice> {
     terms
-        .map(|it| Choice {
+        .into_iter()
+        .map(|&it| Choice {
             value: it.name(),
             label: label(it.name()),
             number: wire(it),
         })
         .collect()
+}
+
+pub(super) fn hash(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
 }

@@ -60,9 +60,9 @@ impl<'a> Answer<'a> {
             && let Some(check) = case.last_check()
             && check.measure_at(now) > measure
         {
-            let date = check.at.map_or_default(|at| staff.locale.date(at));
+            let date = staff.locale.date(check.at);
             if is_restricted || !case.account.local.is_empty() {
-                let measure = msg!(ui_measure, measure = check.measure_at(now));
+                let measure = words::measure(check.measure_at(now));
                 let warning = if check.drawdown {
                     msg!(ui_drawdown_differs, date, measure)
                 } else {
@@ -122,8 +122,9 @@ fn until(staff: &Staff, case: &Case) -> (Message, Option<Message>) {
     let Some(end) = part.until else {
         return (msg!(ui_answer_no_end), None);
     };
-    let next = part.next_measure.map(|measure| msg!(ui_measure, measure));
-    let next = next.map(|measure| msg!(ui_answer_then, measure));
+    let next = part
+        .next_measure
+        .map(|it| msg!(ui_answer_then, measure = words::measure(it)));
     // Only a manual action has a fixed end.
     if case.account.decision.because == AppliedBecause::Overridden {
         return (Message::verbatim(staff.locale.time(end)), next);
@@ -141,7 +142,7 @@ fn reasons(member: &str, case: &Case) -> Vec<(Message, Option<Message>)> {
         let ours = flags.filter(|it| it.issuer == member && it.applied_measure == own.measure);
         // Without a flag, the measure comes from a blocked loan or a receipt.
         let reasons: BTreeSet<_> = ours.map(|it| it.reason).collect();
-        let reasons = words::items(reasons.iter().map(|reason| msg!(report_reason, reason)));
+        let reasons = words::items(reasons.iter().map(words::reason));
         return vec![(msg!(ui_own_measure), reasons)];
     }
     if account.decision.because == AppliedBecause::Overridden {
@@ -155,14 +156,11 @@ fn reasons(member: &str, case: &Case) -> Vec<(Message, Option<Message>)> {
             .reporters
             .iter()
             .map(|it| Message::verbatim(&it.name));
-        (
-            msg!(report_reason, reason = principal.reason),
-            words::items(names),
-        )
+        (words::reason(principal.reason), words::items(names))
     });
     let borrowing = case.activity_rules.iter().map(|rule| {
         (
-            msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"),
+            words::reason("MULTI_PLATFORM_BORROWING"),
             Some(activity_reason(rule)),
         )
     });
@@ -172,17 +170,21 @@ fn reasons(member: &str, case: &Case) -> Vec<(Message, Option<Message>)> {
 fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let decision = &case.account.decision;
     let part = &case.account.borrower;
-    let name = |measure: Term<Measure>| msg!(ui_measure, measure);
+
     let mut notes = Vec::new();
 
     let own = part.reported_measure.as_ref();
     if let Some(own) = own {
-        let date = own.reported_at.map_or_default(|at| staff.locale.date(at));
-        notes.push(msg!(ui_answer_own, date, measure = name(decision.apply)));
+        let date = staff.locale.date(own.reported_at);
+        notes.push(msg!(
+            ui_answer_own,
+            date,
+            measure = words::measure(decision.apply)
+        ));
     } else if let Some(measure) = part.own_measure
         && part.next_measure.is_some_and(|next| next < measure)
     {
-        notes.push(msg!(ui_answer_own_stays, measure = name(measure)));
+        notes.push(msg!(ui_answer_own_stays, measure = words::measure(measure)));
     }
 
     let is_unrestricted = decision.apply == Measure::None
@@ -220,14 +222,14 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
         let cause = msg!(ui_answer_differs_because, because = decision.because);
         notes.push(msg!(
             ui_answer_differs,
-            measure = name(decision.consortium.effective),
+            measure = words::measure(decision.consortium.effective),
             cause
         ));
     }
     if decision.own.announced > decision.own.effective
         && let Some(at) = decision.own.effective_until
     {
-        let measure = name(decision.own.announced);
+        let measure = words::measure(decision.own.announced);
         let time = staff.locale.time(at);
         notes.push(msg!(ui_answer_announced, measure, time));
     }
@@ -239,14 +241,14 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
     let ended = part
         .ended
         .as_ref()
-        .filter(|it| is_disputed || it.because != EndedBecause::Disputed);
-    let ended = ended.filter(|it| own.is_none_or(|own| own.measure < it.measure));
+        .filter(|it| is_disputed || it.because != EndedBecause::Disputed)
+        .filter(|it| own.is_none_or(|own| own.measure < it.measure));
     notes.extend(ended.and_then(|ended| {
         let cause = msg!(explain_end_cause, cause = ended.because);
         let date = staff.locale.date(ended.at?);
         Some(msg!(
             ui_answer_ended,
-            measure = name(ended.measure),
+            measure = words::measure(ended.measure),
             date,
             cause
         ))
@@ -270,7 +272,7 @@ fn notes(staff: &Staff, subject: &Subject, case: &Case) -> Vec<Message> {
 fn past_check(staff: &Staff, check: &LastCheckView) -> Option<Message> {
     let end = staff.locale.date(check.ended_by(staff.source.as_of)?);
     let date = staff.locale.date(check.at?);
-    let measure = msg!(ui_measure, measure = check.measure);
+    let measure = words::measure(check.measure);
     Some(if check.drawdown {
         msg!(ui_drawdown_past, date, measure, end)
     } else {
@@ -330,10 +332,7 @@ fn warnings(staff: &Staff, subject: &Subject, case: &Case) -> Vec<(Message, Opti
     {
         let reference = masked(&customer.reference);
         let whole = subject.customer(&customer.reference);
-        let measure = msg!(
-            ui_measure,
-            measure = customer.result.unwrap_or(customer.apply)
-        );
+        let measure = words::measure(customer.result.unwrap_or(customer.apply));
         warnings.push((
             msg!(ui_answer_customer_differs, reference, measure),
             Some(whole.remember(staff)),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_client::view::{
-    ActivityView, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Standing, Term,
+    ActivityView, ExplanationView, FlagView, LastCheckView, LoanView, Notice, Term, views,
 };
 use interlock_client::{Error, Language, Reason, Severity, v1};
 use interlock_i18n::{Message, msg};
@@ -42,8 +42,6 @@ pub(crate) struct Case {
     pub issuers: BTreeMap<String, v1::Reporter>,
     pub disputable_activities: Vec<v1::DisputableActivity>,
     pub disputable_flags: Vec<String>,
-    /// The id of the flag that each of `disputes` named.
-    pub disputed_flags: Vec<Vec<u8>>,
     overdue_days: Vec<u32>,
 }
 
@@ -97,7 +95,6 @@ impl Case {
             issuers: case.issuers,
             disputable_activities: case.disputable_activities,
             disputable_flags: case.disputable_flags.iter().map(|id| hex(id)).collect(),
-            disputed_flags: case.disputes.iter().map(|it| it.flag.clone()).collect(),
             disputes: views(case.disputes),
             follow_ups: views(case.follow_ups),
             loans: views(case.loans),
@@ -136,27 +133,35 @@ impl Case {
 
     /// The flag that the borrower disputed, if `open` only extends that dispute to another document.
     pub(crate) fn original_of(&self, open: &v1::OpenDispute) -> Option<Vec<u8>> {
-        let is_original = |it: &Dispute| {
+        let is_original = |it: &&Dispute| {
             it.own
                 && it.closed_at.is_none()
                 && it.case_ref == open.case_ref
                 && it.reason == Some(Term::from_wire(open.reason))
         };
-        let mut all = self.disputes.iter().zip(&self.disputed_flags);
-        all.find(|(it, _)| open.forwarder_name.is_empty() && is_original(it))
-            .map(|(_, flag)| flag.clone())
+        if !open.forwarder_name.is_empty() {
+            return None;
+        }
+        self.disputes
+            .iter()
+            .find(is_original)
+            .map(|it| it.flag.clone())
     }
 
     /// The pending changes that name a flag.
     pub(crate) fn changes_of(&self, flag: &str) -> impl Iterator<Item = &v1::PendingChange> {
-        let changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
-        changes.filter(move |it| it.flags.iter().any(|id| hex(id) == flag))
+        self.approvals
+            .iter()
+            .filter_map(|it| it.change.as_ref())
+            .filter(move |it| it.flags.iter().any(|id| hex(id) == flag))
     }
 
     /// Whether a request of this kind about one of our loans or cases waits for a second person.
     pub(crate) fn has_request(&self, act: &str, reference: &str) -> bool {
-        let mut changes = self.approvals.iter().filter_map(|it| it.change.as_ref());
-        changes.any(|it| it.act == act && it.items.iter().any(|it| it.reference == reference))
+        self.approvals
+            .iter()
+            .filter_map(|it| it.change.as_ref())
+            .any(|it| it.act == act && it.items.iter().any(|it| it.reference == reference))
     }
 
     /// Whether somebody has already done a task, and it waits for a second person.
@@ -178,38 +183,24 @@ impl Case {
 
     /// A flag's severity. For arrears it is a range of days, since flags do not carry the exact number.
     pub(crate) fn severity(&self, flag: &FlagView) -> Message {
-        let index = Severity::ALL
-            .iter()
-            .position(|it| Term::Known(*it) == flag.severity);
-        let days = match index {
-            Some(index) if flag.reason == Reason::Overdue => self
+        let index = Severity::ALL.iter().position(|it| flag.severity == *it);
+        if flag.reason == Reason::Overdue
+            && let Some(index) = index
+            && let Some(from) = self.overdue_days.get(index)
+        {
+            let to = self
                 .overdue_days
-                .get(index)
-                .map(|least| (least, self.overdue_days.get(index + 1))),
-            _ => None,
-        };
-        match days {
-            Some((from, next)) => {
-                msg!(ui_flag_days, from, to = next.map(|it| it.saturating_sub(1)))
-            }
-            None => {
-                msg!(
-                    ui_flag_severity,
-                    severity = msg!(report_severity, severity = flag.severity)
-                )
-            }
+                .get(index + 1)
+                .map(|next| next.saturating_sub(1));
+            return msg!(ui_flag_days, from, to);
         }
+        msg!(
+            ui_flag_severity,
+            severity = msg!(report_severity, severity = flag.severity)
+        )
     }
 }
 
 pub(super) const fn has_ended(history: &FlagHistory) -> bool {
-    history.taken_back_at.is_some()
-        || matches!(
-            history.flag.standing,
-            Standing::Expired | Standing::TakenBack | Standing::Replaced | Standing::Settled
-        )
-}
-
-fn views<T, V: From<T>>(items: Vec<T>) -> Vec<V> {
-    items.into_iter().map(V::from).collect()
+    history.taken_back_at.is_some() || history.flag.has_ended()
 }

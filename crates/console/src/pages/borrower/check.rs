@@ -16,10 +16,6 @@ pub(super) struct LastCheck {
 }
 
 impl LastCheck {
-    fn title(&self) -> Message {
-        title(&self.check)
-    }
-
     fn is_past(&self) -> bool {
         self.check.ended_by(self.now).is_some()
     }

@@ -52,24 +52,23 @@ impl<'a> Flags<'a> {
     }
 
     fn of(staff: &Staff, case: &Case, flags: Vec<&'a FlagHistory>, page: Option<&str>) -> Self {
-        let row = |history: &'a FlagHistory, documents| Row {
-            history,
-            documents,
-            severity: (history.flag.reason != Reason::IdentityTheftVictim)
-                .then(|| case.severity(&history.flag)),
-            reference: words::record_reference(&history.flag.statement),
-            own_case: own_case(staff, &history.flag),
-            requests: case
-                .changes_of(&history.flag.statement)
-                .map(|it| msg!(ui_waiting_flag, action = msg!(ui_change_act, act = it.act)))
-                .collect(),
-            actions: page.map_or_default(|page| actions(staff, case, history, page)),
+        let row = |copies: &Vec<&'a FlagHistory>| {
+            let history = copies[0];
+            Row {
+                history,
+                documents: documents(case, copies),
+                severity: (history.flag.reason != Reason::IdentityTheftVictim)
+                    .then(|| case.severity(&history.flag)),
+                reference: words::record_reference(&history.flag.statement),
+                own_case: own_case(staff, &history.flag),
+                requests: case
+                    .changes_of(&history.flag.statement)
+                    .map(|it| msg!(ui_waiting_flag, action = msg!(ui_change_act, act = it.act)))
+                    .collect(),
+                actions: page.map_or_default(|page| actions(staff, case, history, page)),
+            }
         };
-        let groups = group_copies(flags, |it| &it.flag);
-        let rows: Vec<_> = groups
-            .iter()
-            .map(|it| row(it[0], documents(case, it)))
-            .collect();
+        let rows: Vec<_> = group_copies(flags, |it| &it.flag).iter().map(row).collect();
         Self {
             has_actions: rows.iter().any(|row| !row.actions.is_empty()),
             rows,
@@ -90,7 +89,7 @@ pub(super) fn documents(case: &Case, copies: &[&FlagHistory]) -> Option<Message>
     let names = copies
         .iter()
         .map(|it| msg!(report_id_type, id_type = it.flag.id_type));
-    Message::list(names, msg!(separator_items))
+    words::items(names)
 }
 
 /// The reference of this member's own flag.
@@ -122,11 +121,10 @@ fn actions(
             && flag.reason != Reason::IdentityTheftVictim)
             .then(|| (msg!(ui_flag_withdraw), Task::Withdraw(id()))),
     ];
-    let offered = tasks
+    tasks
         .into_iter()
         .flatten()
-        .filter(|(_, task)| !case.awaits_approval(task));
-    offered
+        .filter(|(_, task)| !case.awaits_approval(task))
         .map(|(label, task)| (label, task.path(page)))
         .collect()
 }

@@ -31,7 +31,7 @@ struct Event {
     kind: &'static str,
     title: Message,
     measure: Option<Term<Measure>>,
-    details: Vec<Message>,
+    detail: Option<Message>,
 }
 
 impl History {
@@ -70,23 +70,19 @@ impl History {
 }
 
 impl Event {
-    fn new<const N: usize>(
+    fn new(
         at: Option<Time>,
         kind: &'static str,
         title: Message,
-        details: [Option<Message>; N],
+        details: impl IntoIterator<Item = Option<Message>>,
     ) -> Self {
         Self {
             at,
             kind,
             title,
             measure: None,
-            details: details.into_iter().flatten().collect(),
+            detail: words::details(details),
         }
-    }
-
-    fn detail(&self) -> Option<Message> {
-        Message::list(self.details.clone(), Message::verbatim(" · "))
     }
 }
 
@@ -110,7 +106,7 @@ fn flags(staff: &Staff, case: &Case) -> Vec<Event> {
         let history = histories[0];
         let flag = &history.flag;
         let name = lender(&history.issuer_name);
-        let reason = msg!(report_reason, reason = flag.reason);
+        let reason = words::reason(flag.reason);
         let own = own_case(staff, flag).as_deref().and_then(reference);
         let title = match flag.observed_at {
             Some(at) if flag.is_history() => {
@@ -148,37 +144,34 @@ fn repeats(staff: &Staff, period: &[&FlagHistory]) -> Option<Message> {
 }
 
 fn disputes(case: &Case) -> impl Iterator<Item = Event> {
-    case.disputes
-        .iter()
-        .zip(&case.disputed_flags)
-        .flat_map(|(dispute, flag)| {
-            let name = match dispute.issuer_name.as_str() {
-                // A counter's totals may include this member's own entries.
-                "" if case.account.counter.is_some() => msg!(report_lenders_concerned),
-                name => lender(name),
-            };
-            let name = Some(name);
-            let about = Some(dispute.about());
-            let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
-            let details = [
-                name.clone(),
-                about.clone(),
-                reference(&dispute.case_ref),
-                words::record_note(flag),
-                ground,
-            ];
-            let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
-            let closed = (dispute.result != DisputeResult::Open).then(|| {
-                let result = dispute.state();
-                Event::new(
-                    dispute.closed_at,
-                    "dispute",
-                    msg!(ui_history_answered, result),
-                    [name, about],
-                )
-            });
-            [opened].into_iter().chain(closed)
-        })
+    case.disputes.iter().flat_map(|dispute| {
+        let name = match dispute.issuer_name.as_str() {
+            // A counter's totals may include this member's own entries.
+            "" if case.account.counter.is_some() => msg!(report_lenders_concerned),
+            name => lender(name),
+        };
+        let name = Some(name);
+        let about = Some(dispute.about());
+        let ground = dispute.ground.map(|ground| msg!(report_ground, ground));
+        let details = [
+            name.clone(),
+            about.clone(),
+            reference(&dispute.case_ref),
+            words::record_note(&dispute.flag),
+            ground,
+        ];
+        let opened = Event::new(dispute.since, "dispute", msg!(ui_history_disputed), details);
+        let closed = (dispute.result != DisputeResult::Open).then(|| {
+            let result = dispute.state();
+            Event::new(
+                dispute.closed_at,
+                "dispute",
+                msg!(ui_history_answered, result),
+                [name, about],
+            )
+        });
+        [opened].into_iter().chain(closed)
+    })
 }
 
 /// Repayments, verifications, receipts, and this member's applications and loans.

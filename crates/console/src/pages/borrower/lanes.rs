@@ -63,9 +63,9 @@ impl LenderLane {
             }
         }
 
-        for (dispute, id) in case.disputes.iter().zip(&case.disputed_flags) {
+        for dispute in &case.disputes {
             if case
-                .flag(&interlock_record::hex(id))
+                .flag(&interlock_record::hex(&dispute.flag))
                 .is_some_and(|it| it.flag.issuer == main.flag.issuer)
             {
                 marks.extend(dispute.since.map(|at| (at, "dispute")));

@@ -32,12 +32,12 @@ use self::search::SearchForm;
 use self::subject::{Subject, masked};
 use self::timeline::Timeline;
 use super::action::{self, Task, entry};
-use crate::filters;
 use crate::layout::Section;
 use crate::locale::Locale;
 use crate::pages::standing::StandingNote;
 use crate::problem::Page;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 pub(super) fn routes() -> Router {
     Router::new()
@@ -132,7 +132,7 @@ async fn show(
         explanation: calculation(&staff, &case),
     };
     // The title has no label, because browsers keep titles in their history.
-    Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+    Ok(staff.section_page(Section::Borrower, &page))
 }
 
 /// The calculation with the members' names, and without the ids that only commands take.
@@ -163,14 +163,11 @@ fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, Option<Strin
     let queued = case
         .queued
         .iter()
-        .filter(|item| !case.awaits_approval(&Task::review(item)));
-    let queued = queued.map(|item| {
-        let measure = msg!(
-            ui_measure,
-            measure = Term::<Measure>::from_wire(item.measure)
-        );
-        (msg!(ui_waiting_review, measure), link(Task::review(item)))
-    });
+        .filter(|item| !case.awaits_approval(&Task::review(item)))
+        .map(|item| {
+            let measure = words::measure(Term::<Measure>::from_wire(item.measure));
+            (msg!(ui_waiting_review, measure), link(Task::review(item)))
+        });
     let approvals = case.approvals.iter().map(|approval| {
         (
             action::awaiting(staff, approval),
@@ -183,13 +180,12 @@ fn waiting(staff: &Staff, case: &Case, page: &str) -> Vec<(Message, Option<Strin
 /// How a request ended, when, and who rejected it for what reason.
 fn unapproved(staff: &Staff, entry: &AuditEntry) -> Message {
     let details = [
-        Some(crate::words::act(&entry.act, entry.withdrawn)),
+        Some(words::act(&entry.act, entry.withdrawn)),
         time(entry.at).map(|at| Message::verbatim(staff.locale.time(at))),
         (!entry.person.is_empty()).then(|| Message::verbatim(&entry.person)),
         (entry.why != NO_REASON).then(|| msg!(ui_quote, text = entry.why)),
     ];
-    let details = Message::list(details.into_iter().flatten(), Message::verbatim(" · "))
-        .expect("the first detail is always present");
+    let details = words::details(details).expect("the first detail is always present");
     msg!(
         ui_request_unapproved,
         action = msg!(ui_change_act, act = entry.requested),
@@ -225,10 +221,10 @@ fn tasks(staff: &Staff, subject: &Subject, case: &Case, page: &str) -> Vec<(&'st
             staff.uses_counter && subject.shared_type().is_none(),
         ),
     ];
-    let offered = tasks
+    let links = tasks
         .into_iter()
-        .filter(|(task, applies)| *applies && staff.may(&[task.role()]));
-    let links = offered.map(|(task, _)| (task.code(), task.path(page)));
+        .filter(|(task, applies)| *applies && staff.may(&[task.role()]))
+        .map(|(task, _)| (task.code(), task.path(page)));
     links.chain(entry::links(staff, case, page)).collect()
 }
 

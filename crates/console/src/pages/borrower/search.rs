@@ -10,7 +10,7 @@ use std::sync::Mutex;
 use askama::Template;
 use axum::Form;
 use axum::http::StatusCode;
-use axum::response::{IntoResponse as _, Redirect, Response};
+use axum::response::{IntoResponse as _, Response};
 use interlock_client::{Borrower, Error, IdType, identifier, v1};
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{Normalised, normalise, normalise_in};
@@ -22,7 +22,7 @@ use super::case::Case;
 use super::readings::Readings;
 use super::subject::{Subject, masked};
 use crate::filters;
-use crate::layout::Section;
+use crate::layout::{Section, see};
 use crate::problem::Page;
 use crate::session::lock;
 use crate::staff::Staff;
@@ -88,6 +88,17 @@ impl<'a> SearchForm<'a> {
             autofocus: true,
         }
     }
+
+    fn page(self, problem: Option<Message>, readings: Vec<(Message, String)>) -> Response {
+        self.staff.section_page(
+            Section::Borrower,
+            &SearchPage {
+                form: self,
+                problem,
+                readings,
+            },
+        )
+    }
 }
 
 /// A logged purpose in the reader's language, if it is one of the console's own.
@@ -125,12 +136,7 @@ pub(super) async fn form(staff: Staff) -> Page {
         asks_type: true,
         ..SearchForm::new(&staff)
     };
-    let page = SearchPage {
-        form,
-        problem: None,
-        readings: Vec::new(),
-    };
-    Ok(staff.page(Section::Borrower, &Section::Borrower.title(), &page))
+    Ok(form.page(None, Vec::new()))
 }
 
 pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
@@ -149,16 +155,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
             asks_country,
             ..SearchForm::new(&staff)
         };
-        let page = SearchPage {
-            form,
-            problem: Some(problem),
-            readings,
-        };
-        Ok((
-            status,
-            staff.page(Section::Borrower, &Section::Borrower.title(), &page),
-        )
-            .into_response())
+        Ok((status, form.page(Some(problem), readings)).into_response())
     };
 
     if let Some(problem) = check(&staff, text, &query.purpose, consent) {
@@ -168,15 +165,13 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
 
     let purpose = msg!(ui_purpose, purpose = query.purpose).text(staff.locale.language);
     let link = |(label, borrower): (Message, v1::Borrower)| {
-        let purpose = purpose.clone();
-        let consent = consent.to_owned();
         (
             label.clone(),
             Subject {
                 borrower,
                 label,
-                purpose,
-                consent,
+                purpose: purpose.clone(),
+                consent: consent.to_owned(),
                 loan: String::new(),
             }
             .remember(&staff),
@@ -188,7 +183,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
     let passport = country.map(|country| (IdType::Passport, format!("{country} {text}")));
     if let Some((id_type, value)) = passport.or_else(|| Some((chosen?, text.to_owned()))) {
         if normalise_in(staff.country, id_type, &value, u32::MAX).is_ok() {
-            return Ok(Redirect::to(&link(named(id_type, &value)).1).into_response());
+            return Ok(see(&link(named(id_type, &value)).1));
         }
         return ask(
             StatusCode::UNPROCESSABLE_ENTITY,
@@ -220,7 +215,7 @@ pub(super) async fn submit(staff: Staff, Form(query): Form<Query>) -> Page {
             [certain, records].concat(),
         ),
         [_] if is_unchecked => ask(StatusCode::OK, msg!(ui_search_unchecked), certain),
-        [(_, path)] => Ok(Redirect::to(path).into_response()),
+        [(_, path)] => Ok(see(path)),
         [] => {
             let problem = if identifiers.is_mistyped_id {
                 msg!(ui_search_mistyped, value = mask(text))
@@ -343,12 +338,8 @@ pub(super) fn choose_customer(
         msg!(ui_search_only, identifier = subject.label),
         format!("{path}?alone"),
     );
-    let page = SearchPage {
-        form: SearchForm::new(staff),
-        problem: Some(msg!(ui_search_registered, identifier = subject.label)),
-        readings: customers.chain([alone]).collect(),
-    };
-    staff.page(Section::Borrower, &Section::Borrower.title(), &page)
+    let problem = msg!(ui_search_registered, identifier = subject.label);
+    SearchForm::new(staff).page(Some(problem), customers.chain([alone]).collect())
 }
 
 fn check(staff: &Staff, text: &str, purpose: &str, consent: &str) -> Option<Message> {

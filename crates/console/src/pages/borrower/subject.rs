@@ -118,8 +118,11 @@ impl Subject {
             .identifiers
             .iter()
             .map(|it| from_wire::<IdType>(it.id_type));
-        let shared = types.map(|id_type| id_type.filter(|it| !it.is_document()));
-        shared.collect::<Option<Vec<_>>>()?.first().copied()
+        types
+            .map(|id_type| id_type.filter(|it| !it.is_document()))
+            .collect::<Option<Vec<_>>>()?
+            .first()
+            .copied()
     }
 
     /// Keeps the subject in the session, and returns the path of its page.
@@ -127,8 +130,9 @@ impl Subject {
         let subjects = staff.session.resumable_state::<Subjects>();
         let mut subjects = lock(&subjects.0);
         let known = subjects.iter().position(|(_, subject)| **subject == self);
-        let entry = known.and_then(|at| subjects.remove(at));
-        let entry = entry.unwrap_or_else(|| (secret(), Arc::new(self)));
+        let entry = known
+            .and_then(|at| subjects.remove(at))
+            .unwrap_or_else(|| (secret(), Arc::new(self)));
         let path = path(&entry.0);
         subjects.push_front(entry);
         subjects.truncate(MAX_SUBJECTS);
@@ -139,22 +143,17 @@ impl Subject {
     pub(crate) fn find(staff: &Staff, handle: &str) -> Result<Arc<Self>, Problem> {
         let subjects = staff.session.resumable_state::<Subjects>();
         let subjects = lock(&subjects.0);
-        let found = subjects.iter().find(|(known, _)| known == handle);
-        found
+        subjects
+            .iter()
+            .find(|(known, _)| known == handle)
             .map(|(_, subject)| subject.clone())
             .ok_or(Problem::NotFound)
     }
 }
 
 pub(crate) fn by_tag(tag: &[u8]) -> v1::Borrower {
-    let identifier = v1::Identifier {
-        id_type: 0,
-        by: Some(By::Tag(tag.to_vec())),
-    };
-    v1::Borrower {
-        identifiers: vec![identifier],
-        ..Default::default()
-    }
+    let by = Some(v1::subject::By::Tag(tag.to_vec()));
+    Borrower::from(v1::Subject { by }).into()
 }
 
 /// The path of the Borrower page for a handle.
@@ -169,6 +168,12 @@ pub(crate) fn masked(reference: &str) -> String {
     } else {
         reference.to_owned()
     }
+}
+
+/// Several references for the screen, separated by commas.
+pub(crate) fn masked_list(references: &[String]) -> Message {
+    let references: Vec<_> = references.iter().map(|it| masked(it)).collect();
+    Message::verbatim(references.join(", "))
 }
 
 #[cfg(test)]

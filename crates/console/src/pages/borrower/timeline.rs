@@ -62,12 +62,12 @@ impl Timeline {
     /// `None` if the person never had a flag or a measure.
     pub(super) fn new(case: &Case) -> Option<Self> {
         let now = case.account.at?;
-        let changes = case
+        let changes: Vec<(Time, Term<Measure>)> = case
             .account
             .transitions
             .iter()
-            .filter_map(|it| Some((it.at?, it.to)));
-        let changes: Vec<(Time, Term<Measure>)> = changes.collect();
+            .filter_map(|it| Some((it.at?, it.to)))
+            .collect();
         let past = changes.partition_point(|(at, _)| *at <= now);
         let first = past.saturating_sub(MAX_STEPS);
         let shown = &changes[first..changes.len().min(past + MAX_STEPS)];

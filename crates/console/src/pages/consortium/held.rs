@@ -107,16 +107,11 @@ impl Row {
             _ if groups.contains(&own) => Standing::AcceptedHere,
             _ => Standing::Open,
         };
-        let names = record
-            .released_by
-            .iter()
-            .map(|it| Message::verbatim(staff.member_name(it)));
-        let member = staff.member_name(issuer).to_owned();
-        let accepted_by = words::items(names);
+
         Self {
+            member: staff.member_name(issuer).to_owned(),
+            accepted_by: staff.member_names(&record.released_by),
             record,
-            member,
-            accepted_by,
             missing,
             standing,
         }
@@ -146,11 +141,7 @@ impl Row {
 
     fn reasons(&self) -> Option<Message> {
         let counts = self.record.reasons.iter().map(|(reason, count)| {
-            msg!(
-                ui_import_pair,
-                name = msg!(report_reason, reason),
-                value = count
-            )
+            msg!(ui_import_pair, name = words::reason(reason), value = count)
         });
         Message::list(counts, msg!(separator_semicolon))
     }

@@ -99,10 +99,11 @@ impl Live {
 
 impl LaneView {
     fn new(staff: &Staff, lane: &Lane, most: usize) -> Self {
-        let runs = lane
+        let mut steps: Vec<StepView> = lane
             .steps
-            .chunk_by(|one, next| one.is_receipt() && next.is_receipt());
-        let mut steps: Vec<StepView> = runs.filter_map(|run| StepView::new(staff, run)).collect();
+            .chunk_by(|one, next| one.is_receipt() && next.is_receipt())
+            .filter_map(|run| StepView::new(staff, run))
+            .collect();
         let cut = steps.len().saturating_sub(most);
         steps.drain(..cut);
         Self {
@@ -141,13 +142,12 @@ impl StepView {
                     vec![who, when],
                 )
             }
-            StepKind::Decision(decision) => {
-                let Decision {
-                    from,
-                    to,
-                    announced,
-                    effective,
-                } = *decision;
+            &StepKind::Decision(Decision {
+                from,
+                to,
+                announced,
+                effective,
+            }) => {
                 let is_eased = effective.is_some() && to < from;
                 let measure = words::measure(to);
                 let announced = if is_eased { None } else { announced };

@@ -97,21 +97,18 @@ impl Map {
         let mut dots: Vec<MemberMarker> = present.clone().map(dot).collect();
         dots.sort_by_key(|dot| (dot.link, !dot.has_receipt));
 
-        let reports = lane
+        let reporters: Vec<&str> = lane
             .iter()
             .flat_map(|lane| &lane.steps)
-            .filter(|step| !step.is_receipt());
-        let reporters: Vec<&str> = reports
+            .filter(|step| !step.is_receipt())
             .filter_map(Step::statement)
             .filter_map(|it| it.record.member())
             .collect();
-        let mut members: Vec<_> = present
-            .map(|peer| (peer, Link::of(peer), said(&peer.member)))
-            .collect();
+        let mut members: Vec<_> = present.collect();
         let more = members.len().saturating_sub(MAX_MEMBERS);
-        members.sort_by_key(|(peer, link, _)| (!reporters.contains(&peer.member.as_str()), *link));
+        members.sort_by_key(|peer| (!reporters.contains(&peer.member.as_str()), Link::of(peer)));
         members.truncate(MAX_MEMBERS);
-        members.sort_by_key(|(peer, ..)| &peer.member);
+        members.sort_by_key(|peer| &peer.member);
 
         let count = members.len();
         let columns = if count == MAX_MEMBERS {
@@ -119,7 +116,9 @@ impl Map {
         } else {
             NAME_COLUMNS.0
         };
-        let place = |(index, (peer, link, said)): (usize, (&PeerView, Link, Option<Said>))| {
+        let place = |(index, peer): (usize, &PeerView)| {
+            let link = Link::of(peer);
+            let said = said(&peer.member);
             let (x, y) = position(index, count);
             let name = staff.member_name(&peer.member);
             let above = if said.is_some() || link != Link::Connected {
@@ -127,18 +126,14 @@ impl Map {
             } else {
                 -37
             };
-            let initial = name.chars().take(1).flat_map(char::to_uppercase).collect();
-            let name = shortened(name, columns);
-            let text_y = if y < -60 { above } else { 44 };
-            let has_receipt = has_receipt(&peer.member);
             Place {
                 x,
                 y,
-                text_y,
-                name,
-                initial,
+                text_y: if y < -60 { above } else { 44 },
+                name: shortened(name, columns),
+                initial: name.chars().take(1).flat_map(char::to_uppercase).collect(),
                 link,
-                has_receipt,
+                has_receipt: has_receipt(&peer.member),
                 said,
             }
         };

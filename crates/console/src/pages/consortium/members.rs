@@ -240,7 +240,7 @@ fn lag(staff: &Staff, peer: &PeerView) -> Vec<Message> {
         (seconds >= MIN_LAG_SECONDS).then(|| msg!(ui_members_behind, count, seconds)),
         (peer.behind_records > 0).then(|| msg!(ui_members_ahead, count = peer.behind_records)),
     ];
-    let lines: Vec<Message> = lines.into_iter().flatten().collect();
+    let lines: Vec<_> = lines.into_iter().flatten().collect();
     if lines.is_empty() {
         vec![msg!(ui_members_caught_up)]
     } else {

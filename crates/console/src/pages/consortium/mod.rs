@@ -12,7 +12,7 @@ use axum::Router;
 use axum::extract::Query;
 use axum::routing::get;
 use interlock_client::v1::Role;
-use interlock_i18n::{Message, msg};
+use interlock_i18n::msg;
 use serde::Deserialize;
 
 use crate::filters;
@@ -20,19 +20,19 @@ use crate::layout::Section;
 use crate::problem::Page;
 use crate::staff::Staff;
 use held::Held;
+use interlock_rules::charter::Charter;
 use live::Live;
 use members::Members;
 
 #[derive(Template)]
 #[template(path = "consortium/page.html")]
 struct ConsortiumPage<'a> {
-    name: &'a str,
-    member_count: usize,
+    staff: &'a Staff,
+    charter: &'a Charter,
     /// Only the role `operate` may read the journal.
     live: Option<Live>,
     members: Members,
     held: Held,
-    sharing: Message,
 }
 
 #[derive(Deserialize)]
@@ -67,14 +67,13 @@ async fn page(staff: Staff, Query(paging): Query<Paging>) -> Page {
         Held::load(&staff, charter, paging.held)
     )?;
     let page = ConsortiumPage {
-        name: &charter.name,
-        member_count: charter.active().count(),
+        staff: &staff,
+        charter,
         live,
         members,
         held,
-        sharing: staff.sharing(),
     };
-    Ok(staff.page(Section::Consortium, &Section::Consortium.title(), &page))
+    Ok(staff.section_page(Section::Consortium, &page))
 }
 
 async fn cascade(staff: Staff) -> Page {

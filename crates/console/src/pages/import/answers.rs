@@ -32,7 +32,6 @@ pub(super) enum Trouble {
         missing: usize,
         known: usize,
     },
-    Busy,
     /// The import with this id needs a second person.
     Pending(u64, Message),
     Other(Message),
@@ -200,7 +199,7 @@ impl Trouble {
             Self::TooManyRemovals { missing, known } => {
                 msg!(ui_import_too_many_removals, missing, known)
             }
-            Self::Busy => msg!(ui_import_refusal_busy),
+
             Self::Pending(_, message) | Self::Other(message) => message.clone(),
         }
     }

@@ -7,6 +7,8 @@ use interlock_import::{Error, Kind, RowOutcome, Rows, field_label, shown};
 use interlock_tables::{Cause, CauseKind, Place};
 use jiff::tz::TimeZone;
 
+use crate::words;
+
 /// The notes on a file that say no more than the counts of rows do.
 const COUNTED: [CauseKind; 4] = [
     CauseKind::HiddenRows,
@@ -105,9 +107,7 @@ pub(super) fn message(cause: &Cause) -> Message {
 /// A sentence for each of a cause's statements.
 pub(super) fn in_zone(cause: &Cause, zone: &TimeZone) -> Message {
     let statements = cause.statements(zone).into_iter();
-    statements
-        .map(|(place, statement)| placed(place, statement.into_sentence()))
-        .reduce(|first, next| msg!(ui_sentences, first, next))
+    words::sentences(statements.map(|(place, statement)| placed(place, statement.into_sentence())))
         .unwrap_or_else(|| Message::verbatim(""))
 }
 

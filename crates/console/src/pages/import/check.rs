@@ -10,17 +10,16 @@ pub(super) use interlock_import::shown;
 
 use super::answers::{Fields, Trouble};
 use super::causes;
-use super::entries::{MapSection, tables};
-use super::form::FieldsForm;
+use super::entries::{FieldsForm, MapSection, tables};
+
 use super::job::{MapStatus, Stage, State, Upload};
-use crate::filters;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 #[derive(Template)]
 #[template(path = "import/check.html")]
 struct CheckPage<'a> {
-    path: String,
-    kind: Kind,
+    upload: &'a Upload,
     state: &'a State,
     answers: &'a Fields,
     trouble: Option<Message>,
@@ -39,11 +38,9 @@ struct CheckPage<'a> {
     settled: Vec<MapSection>,
     /// Some rows as sentences, once the map can be confirmed.
     examples: Option<Vec<Message>>,
-    cautions: Vec<Message>,
     measures: Vec<(&'static str, Message)>,
     /// The person's answer, or else the map's.
     measure: &'a str,
-    has_measure_column: bool,
     /// The choices for the running loans; none without a counter.
     sharing: Vec<(&'static str, Message)>,
     /// How many removals the person is asked to confirm.
@@ -100,14 +97,13 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
             .has("removals")
             .then(|| answers.get("removals").to_owned()),
     };
-    let measure = |it: &Measure| (it.name(), msg!(ui_measure, measure = it));
+    let measure = |it: &Measure| (it.name(), words::measure(it));
     let today = staff
         .locale
         .zoned(staff.source.as_of)
         .map(|it| it.date().to_string());
     staff.locale.render(&CheckPage {
-        path: upload.path(),
-        kind: upload.kind,
+        upload,
         state,
         answers,
         trouble: trouble.map(Trouble::message),
@@ -126,9 +122,7 @@ pub(super) fn render(staff: &Staff, upload: &Upload, state: &State) -> String {
             _ => answers.get("measure"),
         },
         sharing: sharing_choices(staff),
-        has_measure_column: draft.reads("applied_measure"),
         form,
-        cautions: draft.cautions(),
         removals,
         today: today.unwrap_or_default(),
     })
@@ -157,9 +151,6 @@ fn requests(draft: &Draft, entries: &[Entry]) -> Vec<Message> {
 
 /// An example, followed by its cause.
 fn sentence(example: &Example, zone: &TimeZone) -> Message {
-    let first = example.message();
-    match &example.cause {
-        Some(cause) => msg!(ui_sentences, first, next = causes::in_zone(cause, zone)),
-        None => first,
-    }
+    let cause = example.cause.as_ref().map(|it| causes::in_zone(it, zone));
+    words::followed_by(example.message(), cause)
 }

@@ -1,9 +1,10 @@
-//! The entries of a map's draft as tables of form fields.
+//! The entries of a map's draft as form fields: in tables, or as the form of a loan list.
 
 use askama::Template;
 use interlock_i18n::{Message, msg};
-use interlock_import::{Control, Entry, Section};
+use interlock_import::{Choice, Control, Entry, Section};
 
+use super::answers::NONE;
 use crate::filters;
 
 /// A table of entries.
@@ -19,8 +20,10 @@ pub(super) struct MapSection {
 /// One table for each section that the page shows as a table.
 pub(super) fn tables(mut entries: Vec<Entry>) -> Vec<MapSection> {
     entries.sort_by(|one, other| one.section.cmp(&other.section));
-    let sections = entries.chunk_by(|one, other| one.section == other.section);
-    sections.filter_map(table).collect()
+    entries
+        .chunk_by(|one, other| one.section == other.section)
+        .filter_map(table)
+        .collect()
 }
 
 fn table(entries: &[Entry]) -> Option<MapSection> {
@@ -71,4 +74,30 @@ fn table(entries: &[Entry]) -> Option<MapSection> {
         headings,
         entries: entries.to_vec(),
     })
+}
+
+/// The form of a loan list: which column has each field.
+#[derive(Template)]
+#[template(path = "import/form.html")]
+pub(super) struct FieldsForm {
+    fields: Vec<Entry>,
+    unread: Vec<Entry>,
+}
+
+impl FieldsForm {
+    pub(super) fn new(entries: Vec<Entry>) -> Self {
+        let (mut fields, unread): (Vec<_>, Vec<_>) = entries
+            .into_iter()
+            .partition(|it| it.section == Section::Fields);
+        // Pressing the button must not accept a guess that is not safe.
+        for field in fields.iter_mut().filter(|it| it.is_open) {
+            field.chosen.clear();
+        }
+        Self { fields, unread }
+    }
+}
+
+/// Whether a column is the one in a field's drop-down list. Any others are ticked below it.
+fn is_first(field: &Entry, column: &Choice) -> bool {
+    field.chosen.first() == Some(&column.value)
 }

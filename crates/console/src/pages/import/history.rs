@@ -2,12 +2,11 @@
 
 use askama::Template;
 use axum::extract::{Path, Query, State};
-use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::get;
 use axum::{Form, Router};
 use interlock_client::v1;
 use interlock_client::view::{
-    EffectView, ImportEventView, ImportKind, ImportState, ImportView, UndoPreviewView,
+    EffectView, ImportEventView, ImportKind, ImportState, ImportView, UndoPreviewView, views,
 };
 use interlock_i18n::{Message, msg};
 use serde::Deserialize;
@@ -15,12 +14,12 @@ use serde::Deserialize;
 use super::upload::KINDS;
 use super::{Shared, hidden_effect, kind_code, map_file};
 use crate::effect::EffectSummary;
-use crate::filters;
-use crate::layout::{Section, Tone};
+use crate::layout::{Section, Tone, see};
 use crate::pages::action::{change, reason};
 use crate::problem::{Page, Problem};
 use crate::session::lock;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 const PAGE_SIZE: u32 = 50;
 
@@ -76,26 +75,23 @@ async fn list(staff: Staff, Query(Fields { page, .. }): Query<Fields>) -> Page {
         page,
         ..Default::default()
     };
-    let v1::ListImportsResponse {
-        imports, next_page, ..
-    } = staff.client.call(&request).await?;
+    let listed = staff.client.call(&request).await?;
     let page = HistoryPage {
-        imports: imports.into_iter().map(Into::into).collect(),
-        next_page,
+        imports: views(listed.imports),
+        next_page: listed.next_page,
     };
     Ok(staff.page(Section::Import, &msg!(ui_imports_title), &page))
 }
 
 pub(super) async fn find(staff: &Staff, id: u64) -> Result<v1::Import, Problem> {
-    let found = staff
+    staff
         .client
         .call(&v1::ListImportsRequest {
             id,
             ..Default::default()
         })
         .await?
-        .imports;
-    found
+        .imports
         .into_iter()
         .find(|it| it.id == id)
         .ok_or(Problem::NotFound)
@@ -123,9 +119,9 @@ async fn show(staff: Staff, State(shared): State<Shared>, Path(id): Path<u64>) -
     let is_waiting = import.state == ImportState::Pending
         || (import.state == ImportState::Open && import.answered.is_some());
     let has_map = may_undo && lock(&shared.maps).contains_key(&id);
-    let upload_again = msg!(ui_import_upload_again, file = import.file.name);
+
     let page = ImportPage {
-        next_step: if is_waiting { Some(upload_again) } else { None },
+        next_step: is_waiting.then(|| msg!(ui_import_upload_again, file = import.file.name)),
         has_map,
         needs_approval: staff.four_eyes && import.file.kind == ImportKind::Loans,
         details: ImportDetails::read(&staff, import, may_undo).await?,
@@ -152,7 +148,7 @@ async fn undo(staff: Staff, Path(id): Path<u64>, Form(Fields { why, .. }): Form<
             .await
         {
             Err(error) if error.pending_approval().is_some() => {
-                return Ok(Redirect::to(&path).into_response());
+                return Ok(see(&path));
             }
             result => (
                 Tone::Done,
@@ -219,14 +215,14 @@ impl ImportDetails {
                 .as_deref()
                 .map(|value| msg!(ui_change_field, field = "AS_OF", value)),
             file.applied_measure
-                .map(|measure| msg!(ui_approval_applied, measure = msg!(ui_measure, measure))),
+                .map(|measure| msg!(ui_approval_applied, measure = words::measure(measure))),
             file.list
                 .as_deref()
                 .map(|value| msg!(ui_change_field, field = "LIST", value)),
             file.correction.then(|| term("CORRECTION")),
             file.backfill.then(|| term("BACKFILL")),
         ];
-        Message::list(parts.into_iter().flatten(), Message::verbatim(" · "))
+        words::details(parts)
     }
 
     fn events(&self) -> impl Iterator<Item = (Message, &ImportEventView)> {

@@ -14,7 +14,7 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 
 use super::answers::{self, Edit, Fields, Trouble};
-use super::plan::{Plan, Request};
+use super::plan::Plan;
 use super::summary::Summary;
 use super::{Shared, causes};
 use crate::pages::download::Reservation;
@@ -94,8 +94,8 @@ pub(super) enum Task {
 pub(super) struct Outdated;
 
 /// What a task needs of the person, without keeping their session alive.
-struct Caller {
-    client: Client,
+pub(super) struct Caller {
+    pub client: Client,
     /// The node's time when the task began.
     began: (Time, Instant),
 }
@@ -118,16 +118,14 @@ impl Upload {
             answers: Arc::default(),
             why: String::new(),
         });
-        let id = secret();
-        let plan = Mutex::default();
         Arc::new(Self {
-            id,
+            id: secret(),
             kind,
             name,
             source,
             shared,
             state,
-            plan,
+            plan: Mutex::default(),
             is_wanted,
             _memory: memory,
         })
@@ -220,7 +218,7 @@ impl Upload {
             Vec::new()
         };
 
-        let parser = self.shared.parsers.acquire().await;
+        let parser = self.shared.parsers.acquire().await.ok();
         let draft = self
             .read_draft(&required)
             .map_err(|error| Stage::Unusable(causes::of_file(&error)))?;
@@ -244,17 +242,13 @@ impl Upload {
             .shared
             .memory
             .reserve(bytes)
-            .ok_or_else(|| ask(Trouble::Busy))?;
+            .ok_or_else(|| ask(Trouble::Other(msg!(ui_import_refusal_busy))))?;
 
         let progress = |progress| self.report(progress);
-        let failed = |error: Error| ask(error.into());
-        let read = Request::read(request, self.source.clone(), &map, caller.now(), &progress);
-        drop(parser);
-        let plan = read
-            .map_err(failed)?
-            .plan(&caller.client, caller.now(), &progress)
+        let plan = request
+            .plan(self.source.clone(), &map, parser, caller, &progress)
             .await;
-        let plan = plan.map_err(failed)?;
+        let plan = plan.map_err(|error| ask(error.into()))?;
 
         if is_unconfirmed {
             // The plan is dropped, so that nothing can apply it.
@@ -407,7 +401,7 @@ impl State {
 }
 
 impl Caller {
-    fn now(&self) -> Time {
+    pub(super) fn now(&self) -> Time {
         let elapsed = i64::try_from(self.began.1.elapsed().as_micros()).ok();
         self.began
             .0

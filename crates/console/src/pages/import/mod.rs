@@ -8,7 +8,6 @@ mod causes;
 mod check;
 mod decision;
 mod entries;
-mod form;
 pub(super) mod history;
 mod job;
 mod plan;
@@ -22,7 +21,6 @@ use std::time::Duration;
 use askama::Template;
 use axum::extract::{DefaultBodyLimit, Path, State};
 use axum::http::StatusCode;
-use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use axum::{Form, Router};
@@ -34,9 +32,9 @@ use tokio::sync::Semaphore;
 use self::answers::Fields;
 use self::job::{Stage, Task, Upload};
 use self::upload::Uploads;
-use super::download::{CSV, Download, MIB, Memory};
+use super::download::{CSV, Download, MIB, Memory, attachment};
 use crate::filters;
-use crate::layout::{Section, Tone};
+use crate::layout::{Section, Tone, see};
 use crate::problem::{Page, Problem};
 use crate::session::lock;
 use crate::staff::Staff;
@@ -164,7 +162,7 @@ async fn edit(staff: Staff, Path(id): Path<String>) -> Page {
         Stage::Planned(..) | Stage::Applied(_) => {
             frame(&staff, &upload, 0, check::render(&staff, &upload, &state))
         }
-        _ => Redirect::to(&upload.path()).into_response(),
+        _ => see(&upload.path()),
     })
 }
 
@@ -209,18 +207,13 @@ async fn start(staff: &Staff, id: &str, version: u64, task: Task) -> Page {
             msg!(ui_import_problem, problem = "OUTDATED"),
         )
     } else {
-        Redirect::to(&upload.path()).into_response()
+        see(&upload.path())
     })
 }
 
 async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<String>) -> Page {
     let upload = find(&staff, &id)?;
-    let busy = || {
-        Problem::Other(
-            StatusCode::SERVICE_UNAVAILABLE,
-            msg!(ui_import_refusal_busy),
-        )
-    };
+
     let parser = shared.parsers.acquire_owned().await;
     let locale = staff.locale.clone();
     let path = upload.path();
@@ -233,12 +226,12 @@ async fn refused(staff: Staff, State(shared): State<Shared>, Path(id): Path<Stri
     });
     match written.await {
         Ok(Some(Ok(file))) => Ok(file.send("refused-rows.csv", CSV)),
-        Ok(None) => Ok(Redirect::to(&path).into_response()),
-        Ok(Some(Err(Error::Write(_)))) => Err(busy()),
-        _ => Err(Problem::Other(
-            StatusCode::INTERNAL_SERVER_ERROR,
-            msg!(ui_import_problem, problem = "FAILED"),
+        Ok(None) => Ok(see(&path)),
+        Ok(Some(Err(Error::Write(_)))) => Err(Problem::Other(
+            StatusCode::SERVICE_UNAVAILABLE,
+            msg!(ui_import_refusal_busy),
         )),
+        _ => Err(failed()),
     }
 }
 
@@ -249,18 +242,16 @@ async fn map(staff: Staff, Path(id): Path<String>) -> Page {
 }
 
 fn map_file(map: &Map, kind: &str) -> Page {
-    let saved = map.save("map", "").map_err(|_| {
-        Problem::Other(
-            StatusCode::INTERNAL_SERVER_ERROR,
-            msg!(ui_import_problem, problem = "FAILED"),
-        )
-    })?;
-    let name = format!("attachment; filename=\"{}-map.toml\"", kind.to_lowercase());
-    let headers = [
-        (CONTENT_TYPE, "application/toml"),
-        (CONTENT_DISPOSITION, &name),
-    ];
-    Ok((headers, saved.text).into_response())
+    let saved = map.save("map", "").map_err(|_| failed())?;
+    let name = format!("{}-map.toml", kind.to_lowercase());
+    Ok(attachment(&name, "application/toml", saved.text))
+}
+
+fn failed() -> Problem {
+    Problem::Other(
+        StatusCode::INTERNAL_SERVER_ERROR,
+        msg!(ui_import_problem, problem = "FAILED"),
+    )
 }
 
 async fn discard(staff: Staff, Path(id): Path<String>) -> Redirect {

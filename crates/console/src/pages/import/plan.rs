@@ -5,19 +5,15 @@ use interlock_import::activity::{self, Book};
 use interlock_import::customers::{self, CustomerList, Others};
 use interlock_import::loans::{self, LoanList};
 use interlock_import::{Error, Example, Input, Map, OnProgress, Source};
+use tokio::sync::SemaphorePermit;
+
+use super::job::Caller;
 
 /// An import with its options.
 pub(super) enum Request {
     Loans(loans::Options),
     Customers { others: Others, is_correction: bool },
     Activity(ActivityKind),
-}
-
-/// A file that has been read.
-pub(super) enum List {
-    Loans(LoanList),
-    Customers(CustomerList, Others),
-    Activity(Book),
 }
 
 pub(super) enum Plan {
@@ -27,43 +23,36 @@ pub(super) enum Plan {
 }
 
 impl Request {
-    pub(super) fn read(
+    /// Reads the file, gives up the `parser`, and asks the node.
+    pub(super) async fn plan(
         self,
         source: Source,
         map: &Map,
-        now: Time,
+        parser: Option<SemaphorePermit<'_>>,
+        caller: &Caller,
         progress: OnProgress<'_>,
-    ) -> Result<List, Error> {
+    ) -> Result<Plan, Error> {
+        let node = &caller.client;
         Ok(match self {
-            Self::Loans(options) => List::Loans(LoanList::read(source, map, options, progress)?),
+            Self::Loans(options) => {
+                let list = LoanList::read(source, map, options, progress)?;
+                drop(parser);
+                Plan::Loans(Box::new(list.plan(node, caller.now(), progress).await?))
+            }
             Self::Customers {
                 others,
                 is_correction,
             } => {
                 let mut list = CustomerList::read(source, map, progress)?;
+                drop(parser);
                 list.is_correction = is_correction;
-                List::Customers(list, others)
-            }
-            Self::Activity(kind) => {
-                List::Activity(Book::read(source, map, Some(kind), now, progress)?)
-            }
-        })
-    }
-}
-
-impl List {
-    pub(super) async fn plan(
-        self,
-        node: &Client,
-        now: Time,
-        progress: OnProgress<'_>,
-    ) -> Result<Plan, Error> {
-        Ok(match self {
-            Self::Loans(list) => Plan::Loans(Box::new(list.plan(node, now, progress).await?)),
-            Self::Customers(list, others) => {
                 Plan::Customers(list.plan(node, others, progress).await?)
             }
-            Self::Activity(book) => Plan::Activity(book.plan(node, progress).await?),
+            Self::Activity(kind) => {
+                let book = Book::read(source, map, Some(kind), caller.now(), progress)?;
+                drop(parser);
+                Plan::Activity(book.plan(node, progress).await?)
+            }
         })
     }
 }

@@ -70,10 +70,8 @@ struct Remark {
 #[template(path = "import/summary.html")]
 struct SummaryPage<'a> {
     path: String,
-    version: u64,
-    why: &'a str,
     file: &'a str,
-    has_map: bool,
+    state: &'a State,
     summary: &'a Summary,
     decision: Option<Decision>,
     effect: Message,
@@ -111,8 +109,10 @@ pub(super) fn render(
             [left, msg!(ui_import_room, next, done)]
         },
     );
-    let moves = summary.measures.iter().flat_map(Measures::moves);
-    let moves: Vec<_> = moves
+    let moves: Vec<_> = summary
+        .measures
+        .iter()
+        .flat_map(Measures::moves)
         .map(|(from, to, subjects)| ChangeView { from, to, subjects })
         .collect();
     let zone = &staff.locale.zone;
@@ -124,10 +124,8 @@ pub(super) fn render(
     let notes = notes.chain(list_remarks.filter_map(|it| it.message(zone)));
     staff.locale.render(&SummaryPage {
         path: upload.path(),
-        version: state.version,
-        why: &state.why,
+        state,
         file: &upload.name,
-        has_map: state.map.is_confirmed(),
         effect: summary.effect(&super::hidden_effect(staff, super::kind_code(upload.kind))),
         summary,
         decision,
@@ -151,12 +149,11 @@ impl SummaryPage<'_> {
 
 impl Summary {
     pub(super) fn planned(plan: &Plan) -> Self {
-        let mut summary = Self {
+        Self {
             is_plan: true,
             ..Self::default()
-        };
-        summary.describe(plan);
-        summary
+        }
+        .describing(plan)
     }
 
     pub(super) fn pending(plan: &Plan, trouble: &Trouble) -> Self {
@@ -170,9 +167,7 @@ impl Summary {
     }
 
     pub(super) fn applied(plan: &Plan) -> Self {
-        let mut summary = Self::default();
-        summary.describe(plan);
-        summary
+        Self::default().describing(plan)
     }
 
     /// `done` and `total` are the last progress.
@@ -206,13 +201,14 @@ impl Summary {
         self.counts.refused > 0 && self.counts.applied + self.counts.unchanged == 0
     }
 
-    fn describe(&mut self, plan: &Plan) {
+    fn describing(mut self, plan: &Plan) -> Self {
         match plan {
             Plan::Loans(plan) => self.loans(plan),
             Plan::Customers(plan) => self.customers(plan),
             Plan::Activity(plan) => self.activity(plan),
         }
         let input = plan.input();
+        self.is_empty = self.is_empty && !input.repeats_others();
         self.notes = input.gaps.iter().chain(&input.warnings).cloned().collect();
         self.counts = input.rows.counts();
         self.encoding = input.layout.encoding;
@@ -224,45 +220,40 @@ impl Summary {
         let remark = |it: &Group<'_>| Remark::of(it, if has_sheets { it.sheet } else { None });
         self.remarks = listed.iter().map(remark).collect();
         self.unlisted = unlisted.iter().map(|it| it.lines.len()).sum();
+        self
     }
 
     fn loans(&mut self, plan: &loans::Plan) {
-        let loans::Changes {
-            repayments,
-            exempt,
-            sold,
-            others,
-            changes,
-            renewals,
-            still_flagged,
-            blocked,
-        } = if self.is_plan {
+        let loans = if self.is_plan {
             plan.planned
         } else {
             plan.sent
         };
         self.figures = if plan.is_backfill() {
-            vec![("HISTORY", changes), ("OTHERS", repayments + others)]
+            vec![
+                ("HISTORY", loans.changes),
+                ("OTHERS", loans.repayments + loans.others),
+            ]
         } else {
             vec![
-                ("CHANGES", changes),
-                ("RENEWALS", renewals),
-                ("REPAYMENTS", repayments),
-                ("OTHERS", others),
+                ("CHANGES", loans.changes),
+                ("RENEWALS", loans.renewals),
+                ("REPAYMENTS", loans.repayments),
+                ("OTHERS", loans.others),
             ]
         };
         self.figures.extend(
             [
-                ("STILL_FLAGGED", still_flagged),
-                ("BLOCKED", blocked),
-                ("EXEMPT", exempt),
-                ("SOLD", sold),
+                ("STILL_FLAGGED", loans.still_flagged),
+                ("BLOCKED", loans.blocked),
+                ("EXEMPT", loans.exempt),
+                ("SOLD", loans.sold),
             ]
             .into_iter()
             .filter(|it| it.1 > 0),
         );
 
-        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.is_empty = plan.is_empty();
         self.measures.clone_from(&plan.measures);
         self.quota = plan.quota;
         self.remaining = plan.remaining;
@@ -270,15 +261,12 @@ impl Summary {
         if let Some(flags) = plan.quota_to_propose() {
             self.warnings.push((msg!(ui_import_slow, flags), None));
         }
-        if plan.not_in_effect > 0 {
-            self.warnings.push((
-                msg!(ui_import_not_in_effect, count = plan.not_in_effect),
-                None,
-            ));
-        }
-        if plan.withheld() > 0 {
+        if let count @ 1.. = plan.not_in_effect {
             self.warnings
-                .push((msg!(ui_import_withheld, count = plan.withheld()), None));
+                .push((msg!(ui_import_not_in_effect, count), None));
+        }
+        if let count @ 1.. = plan.withheld() {
+            self.warnings.push((msg!(ui_import_withheld, count), None));
         }
         if let Some(list) = &plan.list {
             self.complete_list(list);
@@ -312,48 +300,36 @@ impl Summary {
     }
 
     fn customers(&mut self, plan: &customers::Plan) {
-        let customers::Changes {
-            added,
-            changed,
-            unchanged,
-            removed,
-            not_removed,
-            ..
-        } = plan.changes;
+        let changes = &plan.changes;
         let figures = [
-            ("ADDED", added),
-            ("CHANGED", changed),
-            ("UNCHANGED", unchanged),
-            ("REMOVED", removed),
+            ("ADDED", changes.added),
+            ("CHANGED", changes.changed),
+            ("UNCHANGED", changes.unchanged),
+            ("REMOVED", changes.removed),
         ];
         self.figures = figures.map(|(name, count)| (name, count.into())).into();
-        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.is_empty = plan.is_empty();
         self.measures = Some(plan.measures.clone());
 
-        if not_removed > 0 {
+        if let count @ 1.. = changes.not_removed {
             self.warnings
-                .push((msg!(ui_import_not_removed, count = not_removed), None));
+                .push((msg!(ui_import_not_removed, count), None));
         }
-        if let Some(groups) = named(plan.changes.groups_without_limit.iter()) {
+        if let Some(groups) = named(changes.groups_without_limit.iter()) {
             self.warnings
                 .push((msg!(ui_import_group_without_limit, groups), None));
         }
     }
 
     fn activity(&mut self, plan: &activity::Plan) {
-        let activity::Changes {
-            recorded,
-            known,
-            too_old,
-            closed,
-        } = plan.changes;
+        let changes = &plan.changes;
         self.figures = vec![
-            ("RECORDED", recorded),
-            ("KNOWN", known),
-            ("CLOSED", closed),
-            ("TOO_OLD", too_old),
+            ("RECORDED", changes.recorded),
+            ("KNOWN", changes.known),
+            ("CLOSED", changes.closed),
+            ("TOO_OLD", changes.too_old),
         ];
-        self.is_empty = plan.is_empty() && !plan.input.repeats_others();
+        self.is_empty = plan.is_empty();
         self.measures.clone_from(&plan.measures);
     }
 
@@ -373,15 +349,15 @@ impl Summary {
     }
 
     fn rows(&self) -> Message {
-        let Counts {
-            total,
-            applied,
-            unchanged,
-            skipped,
-            refused,
-        } = self.counts;
-        let [total, applied, unchanged, skipped, refused] =
-            [total, applied, unchanged, skipped, refused].map(words::number);
+        let rows = self.counts;
+        let [total, applied, unchanged, skipped, refused] = [
+            rows.total,
+            rows.applied,
+            rows.unchanged,
+            rows.skipped,
+            rows.refused,
+        ]
+        .map(words::number);
         msg!(
             ui_import_counts,
             total,

@@ -8,7 +8,7 @@ use axum::extract::multipart::MultipartError;
 use axum::extract::{FromRequest as _, Multipart, Request, State};
 use axum::http::StatusCode;
 use axum::http::header::CONTENT_LENGTH;
-use axum::response::{IntoResponse as _, Redirect, Response};
+use axum::response::{IntoResponse as _, Response};
 use interlock_client::v1::Role;
 use interlock_i18n::{Message, msg};
 use interlock_import::{Kind, Map, NodeContext, Source};
@@ -19,7 +19,7 @@ use tokio_stream::StreamExt as _;
 
 use super::job::{Stage, Task, Upload};
 use super::{PATIENCE, Shared, kind_code};
-use crate::layout::Section;
+use crate::layout::{Section, see};
 use crate::pages::download::MIB;
 use crate::problem::{Page, Problem};
 use crate::session::lock;
@@ -85,10 +85,10 @@ struct Received {
 
 #[derive(Template)]
 #[template(path = "import/upload.html")]
-struct UploadPage {
+struct UploadPage<'a> {
+    staff: &'a Staff,
     kinds: Vec<&'static str>,
     refusal: Option<Message>,
-    sharing: Message,
     /// Each with its state and that state's class.
     uploads: Vec<(Arc<Upload>, Message, &'static str)>,
 }
@@ -104,20 +104,15 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
     let uploads = staff.session.state::<Uploads>();
     let declared = guard::header(request.headers(), CONTENT_LENGTH).and_then(|it| it.parse().ok());
     let length = declared.unwrap_or(MAX_REQUEST_BYTES);
-    let admitted = (length <= MAX_REQUEST_BYTES)
-        .then_some(())
-        .ok_or(Refusal::TooLarge);
-    let admitted = admitted.and_then(|()| {
+    let admit = || {
+        if length > MAX_REQUEST_BYTES {
+            return Err(Refusal::TooLarge);
+        }
         let slot = uploads.slot().ok_or(Refusal::TooMany)?;
-        Ok((
-            slot,
-            shared
-                .memory
-                .reserve(length.max(MIN_RESERVED_BYTES))
-                .ok_or(Refusal::Busy)?,
-        ))
-    });
-    let (slot, memory) = match admitted {
+        let memory = shared.memory.reserve(length.max(MIN_RESERVED_BYTES));
+        Ok((slot, memory.ok_or(Refusal::Busy)?))
+    };
+    let (slot, memory) = match admit() {
         Ok(admitted) => admitted,
         Err(refusal) => {
             tokio::spawn(tokio::time::timeout(UPLOAD_TIMEOUT, ignore_body(request)));
@@ -159,7 +154,7 @@ pub(super) async fn receive(staff: Staff, State(shared): State<Shared>, request:
         .start(&staff, 0, Task::Inspect)
         .map_err(|_| Problem::NotFound)?;
     upload.settle(PATIENCE).await;
-    Ok(Redirect::to(&upload.path()).into_response())
+    Ok(see(&upload.path()))
 }
 
 async fn read(mut parts: Multipart, length: usize, country: Country) -> Result<Received, Refusal> {
@@ -238,9 +233,9 @@ fn page(staff: &Staff, refusal: Option<Message>) -> Response {
         Section::Import,
         &msg!(ui_import_title),
         &UploadPage {
+            staff,
             kinds,
             refusal,
-            sharing: staff.sharing(),
             uploads,
         },
     )

@@ -78,11 +78,11 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
     });
     let pending = charters
         .iter()
-        .flat_map(|it| it.pending(staff.source.as_of));
-    let pending = pending.map(|it| Announcement {
-        tone: "",
-        text: pending_title(staff, it),
-    });
+        .flat_map(|it| it.pending(staff.source.as_of))
+        .map(|it| Announcement {
+            tone: "",
+            text: pending_title(staff, it),
+        });
     let problem = drafts
         .problem
         .or_else(|| charters.as_ref().err().map(drafts::failure_notice));
@@ -96,9 +96,7 @@ pub(super) async fn announcements(staff: &Staff) -> Vec<Announcement> {
 }
 
 fn pending_title(staff: &Staff, charter: &Charter) -> Message {
-    let date = charter
-        .effective_from
-        .map_or_default(|at| staff.locale.time(at));
+    let date = staff.locale.time(charter.effective_from);
     msg!(ui_policy_pending, version = charter.version, date)
 }
 
@@ -129,7 +127,7 @@ async fn page(staff: Staff) -> Page {
         pending,
         tables: tables(current),
     };
-    Ok(staff.page(Section::Policy, &Section::Policy.title(), &page))
+    Ok(staff.section_page(Section::Policy, &page))
 }
 
 #[cfg(test)]

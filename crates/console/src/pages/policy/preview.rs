@@ -3,11 +3,9 @@
 use askama::Template;
 use axum::extract::Multipart;
 use axum::extract::multipart::MultipartError;
-use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::http::{StatusCode, Uri};
 use axum::response::IntoResponse as _;
 use interlock_client::v1::{DiagnosticCode, Role};
-use interlock_client::view::{PolicyEffectView, PolicyPreviewView};
 use interlock_i18n::{Message, msg};
 use interlock_rules::charter::Charter;
 use interlock_rules::limits::MAX_POLICY_BYTES;
@@ -15,11 +13,12 @@ use interlock_rules::policy::{self, Policy};
 use interlock_rules::text::{FileError, parse_toml};
 use toml_edit::{DocumentMut, Item};
 
-use super::drafts::effect;
+use super::drafts::effect::caveats;
 use super::moves::{Exception, Moves, Population};
 use super::warnings::Warnings;
 use super::{Changes, mistakes, table, wording};
 use crate::layout::Section;
+use crate::pages::download::attachment;
 use crate::problem::{self, Page, Problem};
 use crate::staff::Staff;
 use crate::{filters, words};
@@ -85,34 +84,21 @@ pub(super) async fn evaluate(staff: Staff, uri: Uri, form: Multipart) -> Page {
             let text = file.and_then(Result::ok).unwrap_or(text);
             let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
             if uri.query() == Some("download") {
-                let headers = [
-                    (CONTENT_TYPE, "application/toml"),
-                    (CONTENT_DISPOSITION, "attachment; filename=\"policy.toml\""),
-                ];
-                return Ok((headers, text).into_response());
+                return Ok(attachment("policy.toml", "application/toml", text));
             }
             let outcome = Outcome::of(&staff, &text).await;
             (text, outcome)
         }
     };
 
-    let (status, page) = match outcome {
-        Ok(outcome) => (
-            StatusCode::OK,
-            PreviewPage {
-                text,
-                mistake: None,
-                outcome: Some(outcome),
-            },
-        ),
-        Err(mistake) => (
-            StatusCode::UNPROCESSABLE_ENTITY,
-            PreviewPage {
-                text,
-                mistake: Some(mistake),
-                outcome: None,
-            },
-        ),
+    let (status, mistake, outcome) = match outcome {
+        Ok(outcome) => (StatusCode::OK, None, Some(outcome)),
+        Err(mistake) => (StatusCode::UNPROCESSABLE_ENTITY, Some(mistake), None),
+    };
+    let page = PreviewPage {
+        text,
+        mistake,
+        outcome,
     };
     Ok((
         status,
@@ -192,53 +178,41 @@ impl Outcome {
             client.policy_effect(text.to_owned(), |_| ())
         )
         .map_err(|error| problem::describe(&error))?;
-        let PolicyEffectView {
-            preview,
-            borrowers_kept,
-            customers_kept,
-            caveats,
-            ..
-        } = effect;
-        let PolicyPreviewView {
-            at,
-            subjects,
-            borrowers,
-            customers,
-            readiness,
-        } = preview;
-
-        let at = at.unwrap_or(staff.source.as_of);
+        let preview = effect.preview;
+        let at = preview.at.unwrap_or(staff.source.as_of);
         let current = charters.at(at);
         let changes = table::changes(
             &wording::tables(&current.policy, current),
             &wording::tables(&charters.newest().adopt(proposed), current),
         );
-        let unaffected = subjects.saturating_sub(borrowers.iter().map(|it| it.count).sum());
+        let unaffected = preview
+            .subjects
+            .saturating_sub(preview.borrowers.iter().map(|it| it.count).sum());
 
         let mut groups = vec![Moves::new(
             msg!(ui_policy_borrowers),
             Population::Borrowers,
-            borrowers,
-            [(Exception::Kept, borrowers_kept)],
+            preview.borrowers,
+            [(Exception::Kept, effect.borrowers_kept)],
         )];
-        let mut codes = caveats.iter().flat_map(|it| &it.message_diagnostic);
+        let mut codes = effect.caveats.iter().flat_map(|it| &it.message_diagnostic);
         if codes.all(|it| it.code != DiagnosticCode::ReviewNoCustomers) {
             groups.push(Moves::new(
                 msg!(ui_policy_customers),
                 Population::Customers(staff),
-                customers,
-                [(Exception::Kept, customers_kept)],
+                preview.customers,
+                [(Exception::Kept, effect.customers_kept)],
             ));
         }
         Ok(Self {
             evaluated: msg!(
                 ui_policy_evaluated,
-                count = words::number(subjects),
+                count = words::number(preview.subjects),
                 unaffected = words::number(unaffected),
                 time = staff.locale.time(at)
             ),
-            is_degraded: !readiness.ready,
-            caveats: effect::caveats(&caveats, &staff.locale.zone),
+            is_degraded: !preview.readiness.ready,
+            caveats: caveats(&effect.caveats, &staff.locale.zone),
             groups,
             changes: Changes {
                 changes,

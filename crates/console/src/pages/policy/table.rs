@@ -41,12 +41,11 @@ pub(super) struct Change {
 
 impl Table {
     pub(super) fn facts(id: &'static str, title: Message, notes: Vec<Row>) -> Self {
-        let heading = title.clone();
         Self {
             id,
+            heading: title.clone(),
             title,
             point_columns: 0,
-            heading,
             columns: Vec::new(),
             rows: Vec::new(),
             notes,
@@ -78,12 +77,16 @@ impl Table {
 }
 
 impl Row {
-    pub(super) fn fact(label: Message, lines: impl IntoIterator<Item = Message>) -> Self {
+    pub(super) const fn new(label: Message, cells: Vec<Vec<Message>>) -> Self {
         Self {
             label,
             measure: None,
-            cells: vec![lines.into_iter().collect()],
+            cells,
         }
+    }
+
+    pub(super) fn fact(label: Message, lines: impl IntoIterator<Item = Message>) -> Self {
+        Self::new(label, vec![lines.into_iter().collect()])
     }
 
     /// The lines of the first cell, which is a note's only one.

@@ -134,18 +134,13 @@ fn measure_table(
             ends.push(msg!(ui_policy_ends_activity));
         }
         let begins = alternatives(begins, |text| msg!(ui_policy_or, text = *text));
-        let begins = if begins.is_empty() {
-            vec![msg!(ui_policy_no_rule)]
-        } else {
-            begins
-        };
 
         let effect = match policy.confirm_of(*measure) {
             Confirm::Auto => msg!(ui_policy_automatic),
             Confirm::Manual => msg!(ui_policy_manual),
         };
         let cells = vec![
-            begins,
+            or_else(begins, msg!(ui_policy_no_rule)),
             alternatives(ends, |text| msg!(ui_policy_and, text = *text)),
             vec![effect],
         ];
@@ -252,15 +247,11 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
             .collect();
         cells.push(decay.iter().map(step).chain([expiry]).collect());
         cells.extend([most, vec![words::ceiling(disputed_ceiling.min(ceiling))]]);
-        Row {
-            label: words::reason(*reason),
-            measure: None,
-            cells,
-        }
+        Row::new(words::reason(reason), cells)
     };
 
     let undefined = Reason::ALL.iter().filter(|it| !reasons.contains_key(it));
-    let undefined = items(undefined.map(|it| words::reason(*it)));
+    let undefined = items(undefined.map(words::reason));
     let undefined = undefined.map(|reasons| msg!(ui_policy_undefined, reasons));
     let more = [
         msg!(ui_policy_decay),
@@ -274,7 +265,7 @@ fn reason_table(reasons: &BTreeMap<Reason, ReasonPolicy>) -> Table {
         heading: msg!(ui_policy_reason),
         columns: Severity::ALL
             .iter()
-            .map(|it| words::severity(*it))
+            .map(words::severity)
             .chain(more)
             .collect(),
         rows: reasons.iter().map(row).collect(),
@@ -291,11 +282,7 @@ fn severity_table(policy: &Policy) -> Table {
         (first, None) => vec![msg!(ui_policy_days_from, first)],
     };
     let cells = Severity::ALL.iter().map(days).collect();
-    let mut rows = vec![Row {
-        label: msg!(ui_policy_days_label),
-        measure: None,
-        cells,
-    }];
+    let mut rows = vec![Row::new(msg!(ui_policy_days_label), cells)];
 
     for (reason, ReasonPolicy { criteria, .. }) in &policy.reasons {
         let cell = |severity: &Severity| {
@@ -307,11 +294,7 @@ fn severity_table(policy: &Policy) -> Table {
         };
         let cells = Severity::ALL.iter().map(cell).collect();
         if !criteria.is_empty() {
-            rows.push(Row {
-                label: words::reason(*reason),
-                measure: None,
-                cells,
-            });
+            rows.push(Row::new(words::reason(reason), cells));
         }
     }
 
@@ -320,10 +303,7 @@ fn severity_table(policy: &Policy) -> Table {
         title: msg!(ui_policy_severities_title),
         point_columns: 0,
         heading: msg!(ui_policy_reason),
-        columns: Severity::ALL
-            .iter()
-            .map(|it| words::severity(*it))
-            .collect(),
+        columns: Severity::ALL.iter().map(words::severity).collect(),
         rows,
         notes: Vec::new(),
     }
@@ -457,7 +437,7 @@ fn cure(
         },
     ): (&CureKind, &CurePolicy),
 ) -> Row {
-    let line = items(reasons.iter().map(|it| words::reason(*it))).map(|reasons| match scope {
+    let line = items(reasons.iter().map(words::reason)).map(|reasons| match scope {
         CureScope::Own if *percent == 0 => msg!(ui_policy_cure_ends_own, reasons),
         CureScope::Any if *percent == 0 => msg!(ui_policy_cure_ends_any, reasons),
         CureScope::Own => msg!(ui_policy_cure_own, reasons, percent),
@@ -498,7 +478,7 @@ fn limit_rows(limits: Limits) -> Vec<Row> {
     ]
 }
 
-fn or_else(lines: impl Iterator<Item = Message>, empty: Message) -> Vec<Message> {
-    let lines: Vec<Message> = lines.collect();
+fn or_else(lines: impl IntoIterator<Item = Message>, empty: Message) -> Vec<Message> {
+    let lines = Vec::from_iter(lines);
     if lines.is_empty() { vec![empty] } else { lines }
 }

@@ -9,7 +9,7 @@ use askama::Template;
 use axum::Form;
 use axum::extract::State;
 use axum::http::StatusCode;
-use axum::response::{IntoResponse as _, Redirect, Response};
+use axum::response::{IntoResponse as _, Response};
 use interlock_client::term::wire;
 use interlock_client::v1::{self, Role};
 use interlock_client::{Measure, timestamp};
@@ -18,9 +18,9 @@ use interlock_report::export::Request;
 use interlock_report::exposure::{ExposureReport, LoanName};
 use serde::Deserialize;
 
-use super::{Failure, form_problem, period, reason, today};
+use super::{Failure, period, reason, today};
 use crate::filters;
-use crate::layout::Section;
+use crate::layout::{Section, see};
 use crate::pages::borrower::subject::{Subject, masked};
 use crate::pages::download::Memory;
 use crate::problem::{Page, Problem};
@@ -62,19 +62,15 @@ pub(super) async fn index(staff: Staff) -> Page {
 
 pub(super) async fn run(staff: Staff, Form(mut form): Form<ExposureForm>) -> Page {
     staff.require(&[Role::Review])?;
-    let fetched = form.fetch(&staff).await;
-    match fetched {
+    match form.fetch(&staff).await {
         Ok(mut report) => {
             report.source.account = Some(staff.name().to_owned());
             *lock(&staff.session.state::<Latest>().0) = Some(Arc::new((form, report)));
-            Ok(Redirect::to(LATEST_PATH).into_response())
+            Ok(see(LATEST_PATH))
         }
-        Err(Failure::Page(problem)) => Err(problem),
-        Err(Failure::Form(problem)) => {
-            // The reason may have been refused for an identifier in it.
-            form.why = interlock_tables::mask_identifiers(&form.why);
+        Err(failure) => {
             let page = ExposurePage {
-                problem: Some(form_problem(problem)),
+                problem: Some(failure.for_form(&mut form.why)?),
                 ..ExposurePage::new(&staff, &form)
             };
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page.respond()).into_response())
@@ -86,7 +82,7 @@ pub(super) async fn latest(staff: Staff) -> Page {
     staff.require(&[Role::Review])?;
     let latest = lock(&staff.session.state::<Latest>().0).clone();
     let Some((form, report)) = latest.as_deref() else {
-        return Ok(Redirect::to(PATH).into_response());
+        return Ok(see(PATH));
     };
     let page = ExposurePage {
         report: Some(report),

@@ -11,7 +11,7 @@ use interlock_report::results::ResultsReport;
 use interlock_types::loans::BadLoanCriteria;
 use serde::Deserialize;
 
-use super::{Failure, document, form_problem, period, reason};
+use super::{Failure, document, period, reason};
 use crate::filters;
 use crate::layout::Section;
 use crate::problem::Page;
@@ -41,19 +41,16 @@ pub(super) struct ResultsForm {
 pub(super) async fn index(staff: Staff) -> Page {
     staff.require(&[Role::Audit])?;
     let criteria = BadLoanCriteria::DEFAULT;
-    let window_days = criteria.window_days.into();
-    let bad_days = criteria.bad_days.into();
     let form = ResultsForm {
-        window_days,
-        bad_days,
+        window_days: criteria.window_days.into(),
+        bad_days: criteria.bad_days.into(),
         ..ResultsForm::default()
     };
     Ok(page(&staff, form, None, None))
 }
 
 pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Page {
-    let fetched = form.fetch(&staff).await;
-    match fetched {
+    match form.fetch(&staff).await {
         Ok(results) => {
             let language = staff.locale.language;
             let report = Some((
@@ -62,11 +59,8 @@ pub(super) async fn show(staff: Staff, Form(mut form): Form<ResultsForm>) -> Pag
             ));
             Ok(page(&staff, form, None, report))
         }
-        Err(Failure::Page(problem)) => Err(problem),
-        Err(Failure::Form(problem)) => {
-            // The reason may have been refused for an identifier in it.
-            form.why = interlock_tables::mask_identifiers(&form.why);
-            let problem = Some(form_problem(problem));
+        Err(failure) => {
+            let problem = Some(failure.for_form(&mut form.why)?);
             let page = page(&staff, form, problem, None);
             Ok((StatusCode::UNPROCESSABLE_ENTITY, page).into_response())
         }

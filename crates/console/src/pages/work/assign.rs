@@ -1,9 +1,9 @@
 //! The page on which staff take, hand over or release one row of the work list.
 
 use askama::Template;
+use axum::Form;
 use axum::extract::{Path, Query};
 use axum::http::StatusCode;
-use axum::{Extension, Form};
 use interlock_client::v1::{self, HandoverReason};
 use interlock_client::view::ErrorReason;
 use interlock_i18n::{Message, msg};
@@ -12,7 +12,7 @@ use serde::Deserialize;
 
 use super::item::WorkItem;
 use super::owners::{Owners, Ownership, handover_reason};
-use super::{CASE_ROLES, Claims, Kind, PATH, Position, WorkList, WorkTable};
+use super::{CASE_ROLES, Kind, PATH, Position, WorkList, WorkTable};
 use crate::filters;
 use crate::layout::{Section, Tone};
 use crate::pages::action::Task;
@@ -49,10 +49,9 @@ pub(super) async fn show(
     staff: Staff,
     Path(key): Path<String>,
     Query(position): Query<Position>,
-    Extension(claims): Extension<Claims>,
 ) -> Page {
     let Some((mut item, owners)) = find(&staff, &key).await? else {
-        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(position.item_closed(&staff));
     };
     let ownership = owners
         .of(&staff, &position, &item.assignable)
@@ -76,7 +75,7 @@ pub(super) async fn show(
         colleagues: colleagues.cloned().collect(),
         seen: seen.join("\n"),
         reasons: reasons.collect(),
-        table: WorkTable::new(&staff, &claims, &position, vec![item]).await,
+        table: WorkTable::new(&staff, &position, vec![item]).await,
         ownership,
         position,
     };
@@ -90,7 +89,7 @@ pub(super) async fn submit(
     Form(entries): Form<Entries>,
 ) -> Page {
     let Some((item, owners)) = find(&staff, &key).await? else {
-        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(position.item_closed(&staff));
     };
     let owner = match entries.choice.as_str() {
         "TAKE" => owners.listed.caller,
@@ -134,10 +133,7 @@ pub(super) async fn submit(
 /// The row that has the item with this key, if that is still open.
 async fn find(staff: &Staff, key: &str) -> Result<Option<(WorkItem, Owners)>, Problem> {
     staff.require(CASE_ROLES)?;
-    let kind = match key
-        .split_once(':')
-        .and_then(|(name, item)| Task::parse(name, item))
-    {
+    let kind = match Task::from_key(key) {
         Some(Task::Answer(_)) => Kind::Disputes,
         Some(Task::Approval(_)) => Kind::Approvals,
         _ => return Err(Problem::NotFound),

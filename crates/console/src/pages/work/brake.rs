@@ -1,8 +1,7 @@
 //! Enforces or refuses all measures that the brake holds.
 
 use askama::Template;
-use axum::response::{IntoResponse as _, Redirect};
-use axum::{Extension, Form};
+use axum::Form;
 use interlock_client::v1::{self, Role};
 use interlock_i18n::msg;
 use serde::Deserialize;
@@ -11,8 +10,8 @@ use super::PATH;
 use super::list::pending_requests;
 use crate::effect::EffectSummary;
 use crate::filters;
-use crate::layout::{Section, Tone};
-use crate::pages::action::{self, Request, SubmitLock};
+use crate::layout::{Section, Tone, see};
+use crate::pages::action::{self, Request};
 use crate::problem::{Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
@@ -38,7 +37,7 @@ pub(super) async fn show(staff: Staff) -> Page {
     staff.require(&[Role::Review])?;
     let count = staff.client.call(&v1::GetOverviewRequest {}).await?.braked;
     if count == 0 {
-        return Ok(Redirect::to(PATH).into_response());
+        return Ok(see(PATH));
     }
     if refusal_waits(&staff).await? {
         return Ok(staff.redirect(PATH, Tone::Warning, msg!(ui_waiting_closed)));
@@ -63,11 +62,7 @@ pub(super) async fn show(staff: Staff) -> Page {
     Ok(staff.page(Section::Work, &msg!(ui_brake, count), &page))
 }
 
-pub(super) async fn answer(
-    staff: Staff,
-    Extension(lock): Extension<SubmitLock>,
-    Form(answer): Form<BrakeAnswer>,
-) -> Page {
+pub(super) async fn answer(staff: Staff, Form(answer): Form<BrakeAnswer>) -> Page {
     staff.require(&[Role::Review])?;
     let back = |tone, notice| Ok(staff.redirect(PATH, tone, notice));
     let why = match action::reason(&staff, &answer.why) {
@@ -79,7 +74,7 @@ pub(super) async fn answer(
         "NO" => false,
         _ => return back(Tone::Refused, msg!(ui_action_needs_choice)),
     };
-    let _turn = lock.acquire(&staff).await;
+    let _turn = staff.take_turn().await;
     if refusal_waits(&staff).await? {
         return back(Tone::Warning, msg!(ui_waiting_closed));
     }

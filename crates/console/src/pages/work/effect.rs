@@ -37,10 +37,9 @@ impl ItemEffect {
         let Some(effect) = &item.listed_effect else {
             return Self::current(staff, item).await;
         };
-        let summary = Some(EffectSummary::new(effect.clone(), &staff.locale.zone));
         Self {
             caption: msg!(ui_change_effect),
-            summary,
+            summary: Some(EffectSummary::new(effect.clone(), &staff.locale.zone)),
             routine: routine(item, effect.clone()),
         }
     }

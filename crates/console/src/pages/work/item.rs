@@ -17,6 +17,7 @@ use crate::pages::action::{self, Task};
 use crate::pages::borrower::subject::{Subject, by_tag, masked};
 use crate::pages::untold::{ResultGroup, Untold};
 use crate::staff::Staff;
+use crate::words;
 
 /// The requests that can be routine, if their effect is mild.
 const ROUTINE_ACTS: [&str; 5] = [
@@ -107,9 +108,9 @@ impl WorkItem {
             .iter()
             .map(|it| Term::<Reason>::from_wire(it.reason))
             .collect();
-        let reasons = reasons.iter().map(|reason| msg!(report_reason, reason));
+        let reasons = reasons.iter().map(words::reason);
         let what = Message::list(reasons, msg!(separator_semicolon))
-            .unwrap_or_else(|| msg!(report_reason, reason = "MULTI_PLATFORM_BORROWING"));
+            .unwrap_or_else(|| words::reason("MULTI_PLATFORM_BORROWING"));
         let lenders: BTreeSet<_> = item
             .flags
             .iter()
@@ -295,7 +296,7 @@ impl WorkItem {
         let customers = &measure.customers;
         let subject = Subject::listed(staff, borrower, customers, &msg!(ui_purpose_remedy));
         let ending = EndingView::from(measure.ending.clone().unwrap_or_default());
-        let date = ending.at.map_or_default(|at| staff.locale.date(at));
+        let date = staff.locale.date(ending.at);
         let cause = msg!(explain_end_cause, cause = ending.because);
         Self {
             measure: Some(ending.measure),

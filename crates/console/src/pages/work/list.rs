@@ -59,13 +59,11 @@ impl WorkList {
         wanted: usize,
         keep: &(dyn Fn(&WorkItem) -> bool + Sync),
     ) -> Result<Self, Problem> {
-        let measure = position.only.parse().ok();
-        let reason = position.only.parse().ok();
         let reader = ListReader {
             staff,
             position,
-            measure,
-            reason,
+            measure: position.only.parse().ok(),
+            reason: position.only.parse().ok(),
             is_ranked: wanted > 0,
         };
         if !position.only.is_empty() && reader.measure.is_none() && reader.reason.is_none() {
@@ -74,8 +72,12 @@ impl WorkList {
         let mut list = Box::pin(reader.without_reviews()).await?;
         list.items.retain(|it| reader.matches(it) && keep(it));
         // A result that is still to be told also shows how its request ended.
-        let untold = list.items.iter().filter(|it| it.kind == Kind::Tell);
-        let untold: BTreeSet<u64> = untold.map(|it| it.request).collect();
+        let untold: BTreeSet<u64> = list
+            .items
+            .iter()
+            .filter(|it| it.kind == Kind::Tell)
+            .map(|it| it.request)
+            .collect();
         list.items
             .retain(|it| !(it.is_own_request() && untold.contains(&it.request)));
 
@@ -306,12 +308,7 @@ pub(super) async fn pending_requests(
         limit: LIST_PAGE,
         ..request
     };
-    let mut all = Vec::new();
-    let mut pages = staff.client.pages(request);
-    while let Some(page) = pages.next().await? {
-        all.extend(page.approvals);
-    }
-    Ok(all)
+    staff.client.all(request, |page| page.approvals).await
 }
 
 /// The tags of a request's listed items.

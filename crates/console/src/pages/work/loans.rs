@@ -7,6 +7,7 @@ use interlock_i18n::{Message, msg};
 use super::Kind;
 use super::effect::EffectSource;
 use super::item::{Expiry, ItemState, WorkItem};
+use crate::pages::action::Task;
 use crate::pages::borrower::subject::{Subject, masked};
 use crate::pages::standing;
 use crate::staff::Staff;
@@ -38,7 +39,7 @@ impl WorkItem {
             details,
             since: standing.since(),
             effect_source: EffectSource::Note(remedy),
-            task: has_form.then(|| standing::task(&listed.loan)),
+            task: has_form.then(|| Task::reinstate(&listed.loan)),
             ..item
         }
     }
@@ -67,8 +68,11 @@ impl WorkItem {
         purpose: &Message,
         what: Message,
     ) -> Self {
-        let customer = borrower.as_ref().map(|it| it.customer.clone());
-        let customers: Vec<_> = customer.into_iter().filter(|it| !it.is_empty()).collect();
+        let customers: Vec<_> = borrower
+            .iter()
+            .map(|it| it.customer.clone())
+            .filter(|it| !it.is_empty())
+            .collect();
         let subject = borrower.map(|it| Subject::listed(staff, it, &customers, purpose));
         Self {
             state: if staff.may(&[Role::Flag]) {

@@ -19,11 +19,10 @@ mod unconfirmed;
 use std::sync::Mutex;
 
 use askama::Template;
+use axum::Router;
 use axum::extract::Query;
-use axum::response::{IntoResponse as _, Redirect};
 use axum::routing::{get, post};
-use axum::{Extension, Router};
-use interlock_client::v1::{self, Role};
+use interlock_client::v1::Role;
 use interlock_client::{Measure, Reason};
 use interlock_i18n::msg;
 use serde::Deserialize;
@@ -37,7 +36,7 @@ use self::restrictions::Tab;
 pub(crate) use self::table::WorkTable;
 use super::action::Task;
 use crate::filters;
-use crate::layout::{CASE_ROLES, Section};
+use crate::layout::{CASE_ROLES, Section, see};
 use crate::problem::Page;
 use crate::session::lock;
 use crate::staff::Staff;
@@ -48,7 +47,7 @@ const PAGE_SIZE: usize = 25;
 const MAX_SKIPPED: usize = 500;
 
 pub(super) fn routes() -> Router {
-    let list = |kind| get(move |staff, claims, position| show(staff, kind, claims, position));
+    let list = |kind| get(move |staff, position| show(staff, kind, position));
     let tab = |tab| get(move |staff, selection| restrictions::show(staff, tab, selection));
     let pages = Router::new()
         .route("/", list(Kind::All))
@@ -83,22 +82,15 @@ struct WorkPage {
     table: WorkTable,
     /// The decisions that the page's routine items allow.
     choices: Vec<&'static str>,
-    braked: u64,
-    unconfirmed_lists: Vec<v1::ListOutcome>,
-    is_incomplete: bool,
-    are_owners_incomplete: bool,
+    /// Its items have moved to `table`.
+    list: WorkList,
     whose_options: Vec<Whose>,
     start: Option<String>,
     first_page: Option<String>,
     next_page: Option<String>,
 }
 
-async fn show(
-    staff: Staff,
-    kind: Kind,
-    Extension(claims): Extension<Claims>,
-    Query(position): Query<Position>,
-) -> Page {
+async fn show(staff: Staff, kind: Kind, Query(position): Query<Position>) -> Page {
     staff.require(Section::Work.roles())?;
     lock(&staff.session.state::<Skipped>().0).clear();
 
@@ -111,16 +103,10 @@ async fn show(
         .path()
     };
     let earlier = usize::from(position.page) * PAGE_SIZE;
-    let WorkList {
-        items,
-        overview,
-        incomplete,
-        unconfirmed_lists,
-        owners,
-        ..
-    } = WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
+    let mut list = WorkList::read(&staff, &position, earlier + PAGE_SIZE + 1, &|_| true).await?;
+    let items = std::mem::take(&mut list.items);
     if earlier > 0 && items.len() <= earlier {
-        return Ok(Redirect::to(&path(0)).into_response());
+        return Ok(see(&path(0)));
     }
 
     let has_open_task = items.iter().any(|it| it.next_task().is_some());
@@ -133,36 +119,35 @@ async fn show(
     let next_page = (items.len() > earlier + PAGE_SIZE).then(|| path(position.page + 1));
 
     let items = items.into_iter().skip(earlier).take(PAGE_SIZE).collect();
-    let mut table = WorkTable::new(&staff, &claims, &position, items).await;
+    let mut table = WorkTable::new(&staff, &position, items).await;
     let choices = [
         (Kind::Approvals, "YES"),
         (Kind::Approvals, "NO"),
         (Kind::Tell, "TOLD"),
     ];
-    let choices = choices
+    let choices: Vec<_> = choices
         .into_iter()
-        .filter(|(kind, _)| table.has_routine(*kind));
-    let choices: Vec<_> = choices.map(|(_, choice)| choice).collect();
+        .filter(|(kind, _)| table.has_routine(*kind))
+        .map(|(_, choice)| choice)
+        .collect();
     table.is_selectable = !choices.is_empty();
 
     let mut whose_options = Whose::OPTIONS.to_vec();
-    whose_options.retain(|it| owners.are_known() || !it.is_by_owner() || *it == position.whose);
+    whose_options
+        .retain(|it| list.owners.are_known() || !it.is_by_owner() || *it == position.whose);
 
     let page = WorkPage {
         whose_options,
-        are_owners_incomplete: owners.listed.incomplete,
         may_review: staff.may(&[Role::Review]),
         position,
         table,
         choices,
-        braked: overview.braked,
-        unconfirmed_lists,
-        is_incomplete: !incomplete.is_empty(),
+        list,
         start,
         first_page,
         next_page,
     };
-    Ok(staff.page(Section::Work, &Section::Work.title(), &page))
+    Ok(staff.section_page(Section::Work, &page))
 }
 
 /// Goes to the most urgent item that the person can decide, has not skipped, and no colleague owns or has open.
@@ -170,15 +155,13 @@ async fn next(
     staff: Staff,
     Query(position): Query<Position>,
     Query(Skip { skip }): Query<Skip>,
-    Extension(claims): Extension<Claims>,
 ) -> Page {
     staff.require(Section::Work.roles())?;
     let skipped = staff.session.state::<Skipped>();
-    let keys = skip.iter().flat_map(|text| text.split(','));
-    let tasks = keys.filter_map(|key| {
-        key.split_once(':')
-            .and_then(|(name, item)| Task::parse(name, item))
-    });
+    let tasks = skip
+        .iter()
+        .flat_map(|text| text.split(','))
+        .filter_map(Task::from_key);
     let room = MAX_SKIPPED.saturating_sub(lock(&skipped.0).len());
     lock(&skipped.0).extend(tasks.take(room));
 
@@ -187,13 +170,12 @@ async fn next(
         ..position.or_kind(Kind::All)
     };
     let is_free = |item: &WorkItem| {
-        item.next_task().is_some_and(|task| {
-            !lock(&skipped.0).contains(task) && claims.holder(&staff, task).is_none()
-        })
+        item.next_task()
+            .is_some_and(|task| !lock(&skipped.0).contains(task) && staff.holder(task).is_none())
     };
     let list = WorkList::read(&staff, &position, 1, &is_free).await?;
     let path = list.items.first().and_then(|it| it.path(&staff, &position));
-    Ok(Redirect::to(&path.unwrap_or_else(|| position.path())).into_response())
+    Ok(see(&path.unwrap_or_else(|| position.path())))
 }
 
 impl WorkPage {
@@ -203,7 +185,9 @@ impl WorkPage {
             whose,
             ..Position::start(Kind::All)
         };
-        whose.is_by_owner() && !self.are_owners_incomplete && self.position.query() == only.query()
+        whose.is_by_owner()
+            && !self.list.owners.listed.incomplete
+            && self.position.query() == only.query()
     }
 
     fn is_filtered(&self) -> bool {

@@ -110,10 +110,11 @@ impl Owners {
             return None;
         }
 
-        let found = items
+        let mut owners: Vec<_> = items
             .iter()
-            .filter_map(|it| self.by_item.get(&it.task.key()));
-        let mut owners: Vec<_> = found.cloned().collect();
+            .filter_map(|it| self.by_item.get(&it.task.key()))
+            .cloned()
+            .collect();
         let is_unassigned = owners.len() < items.len() || owners.iter().any(|it| it.unavailable);
         owners.sort_by(|one, other| one.owner.cmp(&other.owner));
         owners.dedup_by(|one, other| one.owner == other.owner);

@@ -1,8 +1,12 @@
 //! A place in the work list: its filters and page. It travels in the URL, from the list to an item and on to the next.
 
+use axum::response::Response;
+use interlock_i18n::msg;
 use serde::{Deserialize, Serialize};
 
 use super::PATH;
+use crate::layout::Tone;
+use crate::staff::Staff;
 
 /// Defines the options of a filter. URLs have their codes in lower case.
 macro_rules! options {
@@ -107,6 +111,11 @@ impl Position {
 
     pub(crate) fn path(&self) -> String {
         format!("{PATH}?{}", self.query())
+    }
+
+    /// Goes back to the list, because an item is no longer open.
+    pub(crate) fn item_closed(&self, staff: &Staff) -> Response {
+        staff.redirect(&self.path(), Tone::Warning, msg!(ui_action_closed))
     }
 
     pub(crate) fn list_path(&self) -> Option<String> {

@@ -5,7 +5,6 @@ use std::sync::Mutex;
 
 use askama::Template;
 use axum::extract::Query;
-use axum::response::{IntoResponse as _, Redirect};
 use interlock_client::term::wire;
 use interlock_client::view::{ActKind, AppliedBecause, Term, time};
 use interlock_client::{Borrower, Measure, Time, v1};
@@ -13,7 +12,7 @@ use interlock_i18n::{Message, msg};
 use serde::Deserialize;
 
 use super::{PAGE_SIZE, PATH};
-use crate::layout::Section;
+use crate::layout::{Section, see};
 use crate::pages::borrower::subject::Subject;
 use crate::problem::{Page, Problem};
 use crate::session::{lock, secret};
@@ -65,11 +64,9 @@ struct Row {
 
 impl Row {
     fn new(staff: &Staff, subject: Subject, what: Message, at: Option<Time>) -> Self {
-        let label = subject.label.clone();
-        let path = subject.remember(staff);
         Self {
-            label,
-            path,
+            label: subject.label.clone(),
+            path: subject.remember(staff),
             measure: None,
             what,
             detail: None,
@@ -81,7 +78,7 @@ impl Row {
 pub(super) async fn show(staff: Staff, tab: Tab, Query(selection): Query<Selection>) -> Page {
     staff.require(Section::Work.roles())?;
     if !staff.may(&[v1::Role::Review]) {
-        return Ok(Redirect::to(PATH).into_response());
+        return Ok(see(PATH));
     }
 
     let tokens = staff.session.state::<PageTokens>();

@@ -7,10 +7,10 @@ use interlock_i18n::{Message, msg};
 
 use super::effect::ItemEffect;
 use super::item::{Expiry, ItemState, WorkItem};
-use super::{Claims, Kind, Position};
-use crate::filters;
+use super::{Kind, Position};
 use crate::pages::action::Task;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 #[derive(Template)]
 #[template(path = "work/table.html")]
@@ -31,12 +31,7 @@ struct Row {
 
 impl WorkTable {
     /// Has the node preview the items that it listed without an effect.
-    pub(crate) async fn new(
-        staff: &Staff,
-        claims: &Claims,
-        position: &Position,
-        items: Vec<WorkItem>,
-    ) -> Self {
+    pub(crate) async fn new(staff: &Staff, position: &Position, items: Vec<WorkItem>) -> Self {
         let previews: Vec<_> = items
             .iter()
             .map(|it| ItemEffect::listed(staff, it))
@@ -44,7 +39,7 @@ impl WorkTable {
         let effects = join_all(previews).await;
         let rows = items.into_iter().zip(effects).map(|(item, effect)| Row {
             path: item.path(staff, position),
-            holder: item.open_task().and_then(|task| claims.holder(staff, task)),
+            holder: item.open_task().and_then(|task| staff.holder(task)),
             now: staff.source.as_of,
             effect,
             item,
@@ -83,7 +78,7 @@ impl Row {
     }
 
     fn details(&self) -> Option<Message> {
-        Message::list(self.item.details.clone(), Message::verbatim(" · "))
+        words::details(self.item.details.clone())
     }
 
     /// The state, and the class of its badge.

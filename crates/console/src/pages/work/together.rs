@@ -15,6 +15,7 @@ use crate::pages::action::{self, Request, Task};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
+use crate::words;
 
 /// Besides `choice` and `why`, the form has the effect that was shown under each selected task's key.
 pub(super) async fn decide(
@@ -61,12 +62,7 @@ pub(super) async fn decide(
         Tone::Refused
     };
     let done = msg!(ui_together_done, choice, count);
-    back(
-        tone,
-        notes
-            .into_iter()
-            .fold(done, |first, next| msg!(ui_sentences, first, next)),
-    )
+    back(tone, words::followed_by(done, notes))
 }
 
 /// The request for an item, or why it is left open. The node itself refuses only an effect that has

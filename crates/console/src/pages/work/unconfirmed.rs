@@ -2,7 +2,6 @@
 
 use askama::Template;
 use axum::Form;
-use axum::response::{IntoResponse as _, Redirect};
 use interlock_client::timestamp;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::ListView;
@@ -11,7 +10,7 @@ use serde::Deserialize;
 
 use super::PATH;
 use crate::filters;
-use crate::layout::{Section, Tone};
+use crate::layout::{Section, Tone, see};
 use crate::pages::action::{self, Request};
 use crate::pages::standing::LIST_ROLES;
 use crate::problem::{Page, Problem};
@@ -37,19 +36,19 @@ pub(super) async fn show(staff: Staff) -> Page {
     staff.require(LIST_ROLES)?;
     let listed = staff.client.call(&v1::ListDisputedLoansRequest {}).await?;
     if listed.unconfirmed_lists.is_empty() {
-        return Ok(Redirect::to(PATH).into_response());
+        return Ok(see(PATH));
     }
 
     let lists = listed.unconfirmed_lists.into_iter().map(ListView::from);
     let dated = lists.map(|list| {
-        let date = list.as_of.map_or_default(|at| staff.locale.date(at));
+        let date = staff.locale.date(list.as_of);
         (list, date)
     });
     let page = ListsPage {
         lists: dated.collect(),
         may_confirm: staff.may(&[Role::Flag]),
     };
-    Ok(staff.page(Section::Work, &Section::Work.title(), &page))
+    Ok(staff.section_page(Section::Work, &page))
 }
 
 pub(super) async fn confirm(staff: Staff, Form(form): Form<Confirmation>) -> Page {

@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use interlock_client::{Measure, Time};
+use interlock_client::Time;
+use interlock_client::term::Vocabulary;
 use interlock_i18n::{Message, msg};
-use interlock_tables::{has_foreign_number, mask_identifiers, plain_number};
-use interlock_types::identifiers::identifier_in;
+use interlock_tables::plain_number;
 use serde::Deserialize;
 
 use crate::pages::borrower::case::Case;
-use crate::words;
 
 /// A field. It is named after the field of the API that it fills.
 pub(super) struct Field {
@@ -36,12 +35,10 @@ pub(super) struct Values(BTreeMap<String, String>);
 pub(super) const TEXT: Input = Input::Typed("text");
 
 impl Field {
-    pub(super) const fn required(name: &'static str, input: Input) -> Self {
+    pub(super) fn required(name: &'static str, input: Input) -> Self {
         Self {
-            name,
-            input,
             is_required: true,
-            hint: None,
+            ..Self::optional(name, input)
         }
     }
 
@@ -69,11 +66,12 @@ impl Field {
 }
 
 impl Input {
-    pub(super) fn measures() -> Self {
+    /// A selection among terms, each with its label.
+    pub(super) fn terms<T: Vocabulary>(terms: &[T], label: fn(&'static str) -> Message) -> Self {
         Self::Select(
-            Measure::ALL
+            terms
                 .iter()
-                .map(|it| (it.name(), words::measure(*it)))
+                .map(|it| (it.name(), label(it.name())))
                 .collect(),
         )
     }
@@ -123,16 +121,6 @@ impl Values {
     /// When the form was opened.
     pub(super) fn opened(&self) -> Option<Time> {
         Time::from_micros(self.get("opened").parse().ok()?)
-    }
-
-    /// The reason for the screen. One that contains an identifier comes back masked.
-    pub(super) fn why(&self) -> String {
-        let why = self.get("why");
-        if identifier_in(why).is_some() || has_foreign_number(why) {
-            mask_identifiers(why)
-        } else {
-            why.to_owned()
-        }
     }
 }
 

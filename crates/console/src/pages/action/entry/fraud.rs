@@ -32,14 +32,14 @@ pub(super) async fn submit(
 }
 
 fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
-    let severities = Severity::ALL
-        .iter()
-        .map(|it| (it.name(), words::severity(*it)));
     let mut fields = vec![
-        Field::required("severity", Input::Select(severities.collect()))
+        Field::required("severity", Input::terms(Severity::ALL, words::severity))
             .hint(msg!(ui_fraud_severity_hint)),
         Field::required("confidence", Input::Typed("number")).hint(msg!(ui_fraud_confidence_hint)),
-        Field::required("applied_measure", Input::measures()),
+        Field::required(
+            "applied_measure",
+            Input::terms(Measure::ALL, words::measure),
+        ),
         Field::required("case_ref", TEXT).hint(msg!(ui_fraud_case_hint)),
     ];
     fields.extend(Field::notice(&person.case));

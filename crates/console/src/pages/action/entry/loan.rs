@@ -65,13 +65,13 @@ pub(super) async fn show(
         && let Some(loan) = loan
     {
         let state = loan.history.iter().find(|it| it.as_of == loan.as_of);
-        let flags = person
+        let notice = person
             .case
             .flags
             .iter()
-            .filter(|it| it.flag.case_ref == loan.loan);
-        let notices = flags.filter(|it| !it.notice_ref.is_empty());
-        let notice = notices.max_by_key(|it| it.flag.time);
+            .filter(|it| it.flag.case_ref == loan.loan)
+            .filter(|it| !it.notice_ref.is_empty())
+            .max_by_key(|it| it.flag.time);
         for (name, value) in [
             ("correction", Some("on".to_owned())),
             ("notice_ref", notice.map(|it| it.notice_ref.clone())),
@@ -118,14 +118,18 @@ pub(super) async fn submit(
 fn form<'a>(staff: &'a Staff, person: &'a Person) -> EntryForm<'a> {
     let statuses = LoanStatus::ALL
         .iter()
-        .filter(|it| **it != LoanStatus::Unspecified);
-    let statuses = statuses.map(|status| (status.name(), msg!(report_loan_status, status)));
+        .filter(|it| **it != LoanStatus::Unspecified)
+        .map(|status| (status.name(), msg!(report_loan_status, status)));
     let mut fields = vec![
         Field::required("loan", TEXT),
         Field::required("as_of", Input::Typed("date")),
         Field::required("status", Input::Select(statuses.collect())),
         Field::optional("days_overdue", Input::Typed("number")),
-        Field::optional("applied_measure", Input::measures()).hint(msg!(ui_loan_measure_hint)),
+        Field::optional(
+            "applied_measure",
+            Input::terms(Measure::ALL, words::measure),
+        )
+        .hint(msg!(ui_loan_measure_hint)),
         Field::optional("buyer", TEXT).hint(msg!(ui_loan_buyer_hint)),
         Field::optional("overdue_amount", TEXT),
         Field::optional("balance", TEXT),
@@ -203,8 +207,10 @@ async fn plan(staff: &Staff, person: &Person, values: &Values) -> Result<Plan, R
 
         let cause = outcome.why_diagnostic.as_ref().map(Remark::from);
         let name = cause.and_then(Remark::field_in_item);
-        let mut fields = form(staff, person).fields.into_iter();
-        let field = fields.find(|it| name == Some(it.name));
+        let field = form(staff, person)
+            .fields
+            .into_iter()
+            .find(|it| name == Some(it.name));
         let error = field
             .map(|it| invalid(it.name))
             .or(caveat.map(|it| it.text));
@@ -240,8 +246,10 @@ fn without_prefilled(
 ) -> Values {
     use v1::LoanStatus::{Current, ReportedInError, Settled, Sold};
     let mut values = values.clone();
-    let mut states = stored.iter().flat_map(|it| &it.history);
-    let corrected = states.find(|it| it.as_of == Some(as_of) && values.has("correction"));
+    let corrected = stored
+        .iter()
+        .flat_map(|it| &it.history)
+        .find(|it| it.as_of == Some(as_of) && values.has("correction"));
     let Some(state) = corrected.filter(|it| it.status != LoanStatus::from(status)) else {
         return values;
     };
@@ -275,8 +283,7 @@ fn without_prefilled(
 
 /// The form's wording of a refusal whose own advice is for backends.
 fn form_error(refusal: &DiagnosticView) -> Option<Message> {
-    let change = refusal.args.get("change").map(String::as_str);
-    match (refusal.code, change) {
+    match (refusal.code, refusal.arg("change")) {
         (DiagnosticCode::LoanNotShared, _) => Some(invalid("sharing")),
         (DiagnosticCode::LoanNeedsConfirmation, Some("BORROWER")) => Some(msg!(ui_loan_of_another)),
         _ => None,
@@ -326,8 +333,9 @@ fn shared_since(
         SHARE if known.is_some() && !values.has("granted_at") => Ok(known),
         SHARE => {
             let day: Date = values.parse("granted_at")?;
-            let start = instant(staff, day.into()).ok_or_else(|| invalid("granted_at"))?;
-            Ok(Some(start))
+            instant(staff, day.into())
+                .map(Some)
+                .ok_or_else(|| invalid("granted_at"))
         }
         KEEP_PRIVATE => Ok(None),
         // A correction replaces the whole report, so it must repeat that the loan is shared.
@@ -346,10 +354,11 @@ fn as_of(staff: &Staff, values: &Values, stored: Option<&LoanView>) -> Result<Ti
             .or_else(|| instant(staff, day.into()))
             .ok_or_else(|| invalid("as_of"));
     }
-    let times = stored
+    let times: BTreeSet<_> = stored
         .iter()
-        .flat_map(|it| it.history.iter().map(|it| it.as_of).chain([it.as_of]));
-    let times: BTreeSet<_> = times.flatten().collect();
+        .flat_map(|it| it.history.iter().map(|it| it.as_of).chain([it.as_of]))
+        .flatten()
+        .collect();
     times.iter().copied().rfind(is_that_day).ok_or_else(|| {
         let dates = times
             .iter()
@@ -365,17 +374,20 @@ fn day_of(staff: &Staff, at: Time) -> Option<Date> {
 }
 
 fn effect(outcome: &LoanOutcomeView) -> Effect {
-    let statements = outcome.statements.iter().map(|it| {
-        msg!(
-            ui_loan_statement,
-            kind = if it.history {
-                "HISTORY"
-            } else {
-                it.kind.name()
-            }
-        )
-    });
-    let mut notes: Vec<_> = statements.collect();
+    let mut notes: Vec<_> = outcome
+        .statements
+        .iter()
+        .map(|it| {
+            msg!(
+                ui_loan_statement,
+                kind = if it.history {
+                    "HISTORY"
+                } else {
+                    it.kind.name()
+                }
+            )
+        })
+        .collect();
     // A loan has one statement under each identity document.
     notes.dedup();
     Effect {

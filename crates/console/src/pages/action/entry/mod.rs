@@ -6,7 +6,7 @@ mod fraud;
 pub(crate) mod loan;
 mod recall;
 
-use std::hash::{DefaultHasher, Hash, Hasher as _};
+use std::hash::Hash;
 use std::sync::Arc;
 
 use askama::Template;
@@ -20,16 +20,15 @@ use interlock_i18n::{Message, msg};
 
 use self::fields::{Field, Input, Values};
 use super::effect::Effect;
-use super::{Request, reason};
-use crate::filters;
+use super::task::hash;
+use super::{Context, Request, reason};
 use crate::layout::Section;
-use crate::pages::borrower::answer::Answer;
 use crate::pages::borrower::case::Case;
-use crate::pages::borrower::flags::Flags;
 use crate::pages::borrower::subject::{self, Subject};
 use crate::problem::{self, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
+use crate::{filters, words};
 
 pub(super) fn routes() -> Router {
     Router::new()
@@ -90,7 +89,7 @@ enum Refusal {
 struct EntryPage<'a> {
     form: &'a EntryForm<'a>,
     values: &'a Values,
-    context: Option<(Answer<'a>, Flags<'a>)>,
+    context: Option<Context<'a>>,
     /// The effect, and the fingerprint of the entries that it belongs to.
     preview: Option<(Effect, String)>,
     error: Option<Message>,
@@ -145,8 +144,10 @@ impl EntryForm<'_> {
         match refusal {
             Refusal::Form(message) => message,
             Refusal::Node(error) => {
-                let mut violations = error.refusal().into_iter().flat_map(|it| &it.violations);
-                let field = violations
+                let field = error
+                    .refusal()
+                    .into_iter()
+                    .flat_map(|it| &it.violations)
                     .find_map(|(path, _)| self.fields.iter().find(|it| path.ends_with(it.name)));
                 field.map_or_else(|| problem::describe(&error), |it| fields::invalid(it.name))
             }
@@ -160,12 +161,9 @@ impl EntryForm<'_> {
         error: Option<Message>,
     ) -> Response {
         let staff = self.staff;
-        let context = self.person.map(|it| {
-            (
-                Answer::new(staff, &it.subject, &it.case),
-                Flags::new(staff, &it.case, None),
-            )
-        });
+        let context = self
+            .person
+            .map(|it| Context::new(staff, &it.subject, &it.case));
         let section = if context.is_some() {
             Section::Borrower
         } else {
@@ -198,9 +196,7 @@ impl EntryForm<'_> {
 
 /// Recognises a value again, in a form or a link.
 fn fingerprint(value: &impl Hash) -> String {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    format!("{:x}", hasher.finish())
+    format!("{:x}", hash(value))
 }
 
 impl Refusal {

@@ -28,20 +28,23 @@ pub(super) async fn submit(staff: Staff, Form(values): Form<Values>) -> Page {
 }
 
 fn form(staff: &Staff) -> EntryForm<'_> {
-    let reasons = Reason::ALL.iter().map(|it| (it.name(), words::reason(*it)));
     let causes = [
         WithdrawCause::Error,
         WithdrawCause::SystemFault,
         WithdrawCause::Other,
     ];
-    let causes = causes.map(|cause| (cause.name(), msg!(ui_choice_cause, cause)));
+
     let replaced = ["RESTORE", "LEAVE"].map(|choice| (choice, msg!(ui_recall_replaced, choice)));
     let fields = vec![
         Field::required("from", Input::Typed("datetime-local")),
         Field::optional("to", Input::Typed("datetime-local")).hint(msg!(ui_recall_to_hint)),
-        Field::optional("reason", Input::Select(reasons.collect())).hint(msg!(ui_recall_any_hint)),
+        Field::optional("reason", Input::terms(Reason::ALL, words::reason))
+            .hint(msg!(ui_recall_any_hint)),
         Field::optional("rule_version", TEXT).hint(msg!(ui_recall_any_hint)),
-        Field::required("cause", Input::Select(causes.into())),
+        Field::required(
+            "cause",
+            Input::terms(&causes, |cause| msg!(ui_choice_cause, cause)),
+        ),
         Field::required("replaced", Input::Select(replaced.into())),
     ];
     EntryForm {

@@ -40,10 +40,7 @@ impl DraftEffect {
         let lead = msg!(ui_draft_evaluated, count = words::number(review.accounts));
         let notices = notices(&review, &staff.locale.zone);
         let has_customers = review.accounts > 0;
-        let time = review
-            .after_notice
-            .at
-            .map_or_default(|at| staff.locale.time(at));
+        let time = staff.locale.time(review.after_notice.at);
 
         let mut groups = Vec::new();
         let mut add = |titles: [Message; 2],

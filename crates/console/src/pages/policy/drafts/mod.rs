@@ -44,7 +44,8 @@ impl Drafts {
                 Some(failure_notice(&error)),
             ),
         };
-        let unreadable = names(staff, &listed.members_with_unreadable_drafts)
+        let unreadable = staff
+            .member_names(&listed.members_with_unreadable_drafts)
             .map(|members| msg!(ui_drafts_unreadable, members));
         Self {
             summaries: listed
@@ -86,15 +87,9 @@ fn overtaken_notice(draft: &v1::CharterDraft) -> Message {
 }
 
 fn unreachable_members(staff: &Staff, listed: &v1::ListDraftsResponse) -> Option<Message> {
-    names(staff, &listed.unreachable_members).map(|members| msg!(ui_drafts_unreachable, members))
-}
-
-fn names(staff: &Staff, members: &[String]) -> Option<Message> {
-    words::items(
-        members
-            .iter()
-            .map(|it| Message::verbatim(staff.member_name(it))),
-    )
+    staff
+        .member_names(&listed.unreachable_members)
+        .map(|members| msg!(ui_drafts_unreachable, members))
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use interlock_record::hex;
 use interlock_rules::charter::{Charter, KeyChange};
 
 use super::effect::DraftEffect;
-use super::{DraftSummary, members, names, stage, unreachable_members};
+use super::{DraftSummary, members, stage, unreachable_members};
 use crate::layout::Section;
 use crate::locale::Locale;
 use crate::pages::policy::warnings::Warnings;
@@ -55,8 +55,8 @@ pub(crate) async fn show(
     let draft = listed
         .drafts
         .iter()
-        .find(|it| it.proposer == proposer && hex(&it.hash) == hash);
-    let draft = draft.ok_or_else(closed)?;
+        .find(|it| it.proposer == proposer && hex(&it.hash) == hash)
+        .ok_or_else(closed)?;
     let next = Charter::parse("the draft", &String::from_utf8_lossy(&draft.document))
         .map_err(|error| Error::InvalidResponse(error.to_string()))?;
     let base: &Charter = charters.newest();
@@ -72,8 +72,8 @@ pub(crate) async fn show(
         None
     };
 
-    let [from, until] = [next.effective_from, time(draft.expires_at)]
-        .map(|at| at.map_or_default(|at| staff.locale.time(at)));
+    let [from, until] =
+        [next.effective_from, time(draft.expires_at)].map(|at| staff.locale.time(at));
     let mut cautions = cautions(base, &next, staff.source.as_of, &staff.locale);
     cautions.extend((!draft.signed_rivals.is_empty()).then(|| msg!(ui_draft_signed_rival)));
     let signature_notes = [
@@ -103,17 +103,13 @@ pub(crate) async fn show(
 }
 
 async fn effect(staff: &Staff, draft: &Charter) -> Result<DraftEffect, Message> {
-    match staff
+    let review = staff
         .client
         .review_charter(draft.text.clone(), |_| ())
-        .await
-    {
-        Ok(review) => Ok(DraftEffect::new(staff, review)),
-        Err(error) => Err(msg!(
-            ui_draft_review_failed,
-            why = problem::describe(&error)
-        )),
-    }
+        .await;
+    review
+        .map(|it| DraftEffect::new(staff, it))
+        .map_err(|error| msg!(ui_draft_review_failed, why = problem::describe(&error)))
 }
 
 pub(super) fn changes(base: &Charter, next: &Charter, locale: &Locale) -> Changes {
@@ -165,7 +161,11 @@ fn quorums(staff: &Staff, quorums: &[v1::CharterQuorum]) -> Vec<Quorum> {
         ..it.clone()
     });
     // A member without affiliates is a group that has the member's id.
-    let groups = |groups: &[String]| names(staff, groups).unwrap_or_else(|| msg!(ui_draft_nobody));
+    let groups = |groups: &[String]| {
+        staff
+            .member_names(groups)
+            .unwrap_or_else(|| msg!(ui_draft_nobody))
+    };
     let quorum = |it: &v1::CharterQuorum| Quorum {
         title: msg!(
             ui_draft_quorum,

@@ -3,22 +3,21 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use axum::Extension;
 use axum::extract::{Path, Query};
 use futures_util::future::{join_all, try_join_all};
 use interlock_client::v1::{self, Role};
-use interlock_client::view::{ApprovedEffect, DisputeView, Term, time};
-use interlock_client::{ActivityKind, Complaint, Error};
+use interlock_client::view::{ApprovedEffect, DisputeView};
+use interlock_client::{Complaint, Error};
 use interlock_i18n::{Message, msg};
-use interlock_record::{Outcome, StatementId};
+use interlock_record::Outcome;
 
 use super::super::effect::ItemEffect;
 use super::super::item::{WorkItem, quote};
-use super::super::{Claims, Owners, Ownership, PATH, Position};
+use super::super::{Owners, Ownership, PATH, Position};
 use super::{claimed, field, outcomes, record};
-use crate::layout::{CASE_ROLES, Section, Tone};
-use crate::pages::action::{Task, answer};
-use crate::pages::borrower::subject::{Subject, masked};
+use crate::layout::{CASE_ROLES, Section};
+use crate::pages::action::{self, Task, answer};
+use crate::pages::borrower::subject::Subject;
 use crate::problem::Page;
 use crate::staff::Staff;
 use crate::{filters, words};
@@ -76,11 +75,10 @@ pub(super) async fn show(
     staff: Staff,
     Path(reference): Path<String>,
     Query(position): Query<Position>,
-    Extension(claims): Extension<Claims>,
 ) -> Page {
     staff.require(CASE_ROLES)?;
     let Some(complaint) = staff.client.complaint(&reference).await? else {
-        return Ok(staff.redirect(&position.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(position.item_closed(&staff));
     };
 
     let (unanswered, waiting): (Vec<_>, Vec<_>) = complaint
@@ -131,8 +129,8 @@ pub(super) async fn show(
             .may(Section::Borrower.roles())
             .then(|| subject.remember(&staff)),
         facts: facts(&staff, &complaint),
-        evidence: evidence(first),
-        claimed_by: tasks.first().and_then(|it| claims.claim(&staff, it)),
+        evidence: action::evidence(&first.flag, "ANSWER"),
+        claimed_by: tasks.first().and_then(|it| staff.claim(it)),
         skip: tasks.iter().map(Task::key).collect::<Vec<_>>().join(","),
         unanswered,
         outcomes: choices(&complaint),
@@ -143,8 +141,10 @@ pub(super) async fn show(
 
 fn choices(complaint: &Complaint) -> Vec<(Outcome, Message, BTreeSet<Message>)> {
     let choice = |outcome| {
-        let disputes = complaint.disputes.iter();
-        let warnings = disputes.filter_map(|it| answer::wording(it, outcome).1);
+        let warnings = complaint
+            .disputes
+            .iter()
+            .filter_map(|it| answer::wording(it, outcome).1);
         let (label, _) = answer::wording(complaint.first(), outcome);
         (outcome, label, warnings.collect())
     };
@@ -154,7 +154,7 @@ fn choices(complaint: &Complaint) -> Vec<(Outcome, Message, BTreeSet<Message>)> 
 fn facts(staff: &Staff, complaint: &Complaint) -> Vec<(Message, Message)> {
     let first = complaint.first();
     let [since, deadline] = [complaint.since(), complaint.deadline()]
-        .map(|at| Message::verbatim(at.map_or_default(|at| staff.locale.time(at))));
+        .map(|at| Message::verbatim(staff.locale.time(at)));
     vec![
         (
             msg!(ui_dispute_forwarder),
@@ -167,16 +167,6 @@ fn facts(staff: &Staff, complaint: &Complaint) -> Vec<(Message, Message)> {
         (msg!(report_opened), since),
         (msg!(report_deadline), deadline),
     ]
-}
-
-fn evidence(dispute: &v1::OpenDispute) -> Message {
-    let id = StatementId::from_slice(&dispute.flag);
-    let task = if id.is_some_and(StatementId::is_of_counter) {
-        "ANSWER_AT_COUNTER"
-    } else {
-        "ANSWER"
-    };
-    msg!(ui_dispute_evidence, task)
 }
 
 impl Rows {
@@ -260,36 +250,18 @@ impl Row {
 }
 
 fn about(staff: &Staff, open: &v1::OpenDispute) -> Option<Message> {
-    let kind = match open.shared_id_type {
-        0 => Term::from_wire(open.activity_kind),
-        _ => Term::Known(ActivityKind::Applied),
-    };
-    let dated = time(open.activity_at)
-        .map(|at| msg!(ui_complaint_dated, kind, date = staff.locale.date(at)));
-    let parts = dated.into_iter().chain(words::record_note(&open.disputed));
-    Message::list(parts, Message::verbatim(" · "))
+    let dated = action::disputed_activity(open)
+        .map(|(kind, at)| msg!(ui_complaint_dated, kind, date = staff.locale.date(at)));
+    words::details([dated, words::record_note(&open.disputed)])
 }
 
 fn notes(dispute: &DisputeView) -> Vec<Message> {
-    let others = dispute
-        .other_cases
-        .iter()
-        .map(|it| match it.case_ref.as_str() {
-            "" => msg!(report_loan_unnumbered),
-            number => Message::verbatim(masked(number)),
-        });
-    let link = dispute.shared_id_type.map(|id_type| {
-        msg!(
-            ui_dispute_link,
-            identifier = msg!(notice_identifier, id_type)
-        )
-    });
     let notes = [
-        words::items(others).map(|cases| msg!(ui_complaint_other_cases, cases)),
+        action::other_cases(dispute).map(|cases| msg!(ui_complaint_other_cases, cases)),
         dispute
             .moot
             .then(|| msg!(diagnostic_dispute_moot, deadline = None::<Message>)),
-        link,
+        action::link_note(dispute),
     ];
     notes.into_iter().flatten().collect()
 }

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use axum::Form;
 use axum::extract::{Path, Query};
 use axum::response::Response;
-use axum::{Extension, Form};
 use interlock_client::term::wire;
 use interlock_client::v1::preview_action_request::Action;
 use interlock_client::v1::{self, Role};
@@ -15,10 +15,11 @@ use interlock_i18n::{Message, msg};
 use super::super::Position;
 use super::{abridged, field, listed, outcomes, path, record};
 use crate::layout::Tone;
-use crate::pages::action::{self, Request, SubmitLock};
+use crate::pages::action::{self, Request};
 use crate::problem::{self, Page, Problem};
 use crate::session::secret;
 use crate::staff::Staff;
+use crate::words;
 
 type Address = (Path<String>, Query<Position>);
 /// `choice`, `why`, and a field for each selected row.
@@ -37,24 +38,19 @@ struct Submission<'a> {
     is_node_unavailable: bool,
 }
 
-pub(super) async fn answer(
-    staff: Staff,
-    address: Address,
-    Extension(lock): Extension<SubmitLock>,
-    Form(fields): Fields,
-) -> Page {
+pub(super) async fn answer(staff: Staff, address: Address, Form(fields): Fields) -> Page {
     staff.require(&[Role::Dispute])?;
     let mut form = match Submission::read(&staff, fields) {
         Ok(form) => form,
         Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Refused, problem)),
     };
 
-    let turn = lock.acquire(&staff).await;
+    let turn = staff.take_turn().await;
     let Some(complaint) = staff.client.complaint(&address.0).await? else {
-        return Ok(staff.redirect(&address.1.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(address.1.item_closed(&staff));
     };
-    let mut outcomes = outcomes(&complaint).into_iter();
-    let outcome = outcomes
+    let outcome = outcomes(&complaint)
+        .into_iter()
         .find(|it| it.name() == form.choice)
         .ok_or_else(Problem::bad_request)?;
 
@@ -94,7 +90,7 @@ pub(super) async fn decide(staff: Staff, address: Address, Form(fields): Fields)
         Err(problem) => return Ok(staff.redirect(&here(&address), Tone::Refused, problem)),
     };
     let Some(complaint) = staff.client.complaint(&address.0).await? else {
-        return Ok(staff.redirect(&address.1.path(), Tone::Warning, msg!(ui_action_closed)));
+        return Ok(address.1.item_closed(&staff));
     };
 
     // All fields are checked before the first write.
@@ -194,8 +190,12 @@ impl<'a> Submission<'a> {
     fn finish(mut self, next: &str, address: &Address) -> Response {
         self.results.sort_by_key(|(result, _)| result.is_ok());
         let total: usize = self.results.iter().map(|(_, records)| records.len()).sum();
-        let failures = self.results.iter().filter(|(result, _)| result.is_err());
-        let count: usize = failures.map(|(_, records)| records.len()).sum();
+        let count: usize = self
+            .results
+            .iter()
+            .filter(|(result, _)| result.is_err())
+            .map(|(_, records)| records.len())
+            .sum();
         let closed = self.selected.len();
 
         let mut sentences = Vec::new();
@@ -209,10 +209,7 @@ impl<'a> Submission<'a> {
                 }),
         );
         sentences.extend((closed > 0).then(|| msg!(ui_together_closed, count = closed)));
-        let notice = sentences
-            .into_iter()
-            .reduce(|first, next| msg!(ui_sentences, first, next))
-            .expect("a row was selected");
+        let notice = words::sentences(sentences).expect("a row was selected");
 
         if count > 0 {
             return self.staff.redirect(&here(address), Tone::Refused, notice);

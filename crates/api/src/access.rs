@@ -7,9 +7,9 @@ use interlock_wire::v1::access_server::Access as AccessApi;
 use interlock_wire::{ErrorReason, Violations, refusal, time, v1};
 use tonic::{Request, Response, Status};
 
-use super::write::TokenChange;
-use super::{Reply, WriteContext};
 use crate::requests::person;
+use crate::write::TokenChange;
+use crate::{Reply, WriteContext};
 
 /// The longest name of a token, in bytes.
 const MAX_NAME_BYTES: usize = 32;

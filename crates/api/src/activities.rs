@@ -1,5 +1,5 @@
 //! The `Activities` service, for applications and granted loans, which together are called activity.
-//! It validates requests, and passes them to the counter, if there is one (`sharing.rs`).
+//! It validates requests, and passes them to the counter, if there is one. `feeds.rs` answers without one.
 //!
 //! To follow a check, start at `answer_check` in `check.rs`.
 
@@ -12,34 +12,46 @@ mod keeping;
 mod list;
 mod own;
 mod preview;
-mod sharing;
 
 use std::pin::pin;
 
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{Published, StatementOutcome};
 use interlock_node_transport::system::threads::run_batch;
-use interlock_record::{Activity, ActivityKind, Time};
+use interlock_record::{Activity, ActivityKind, DisputeGround, Time};
 use interlock_wire::v1::activities_server::Activities;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
 
+use self::counter::CounterSharing;
 pub(super) use self::counter::{
     CountedPerson, ask_if_running, counted_disputes, describe_entry, entries_with, opened_disputes,
-    undone_entries,
+    tags_of_loan, undone_entries,
 };
 use self::drafts::{optional_kind, statements};
+use self::feeds::NEEDS_COUNTER;
 pub(super) use self::feeds::disputes_in_feeds;
+use self::list::list_own_activity;
 use self::own::{OwnCase, add_loan_identifiers, with_loan_identifiers};
-use self::sharing::ActivityDispute;
-use super::borrower::{Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::borrower::{Borrower, Names, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use crate::requests::person;
+use crate::responses::saturated;
+use crate::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+
+/// A validated request to dispute.
+#[derive(Clone)]
+pub(crate) struct ActivityDispute {
+    pub borrower: Borrower,
+    pub kind: Option<ActivityKind>,
+    pub ground: Option<DisputeGround>,
+    /// The indexes of the phones, cards and devices whose uses are disputed. If there are any, the
+    /// borrower's applications and loans are not disputed.
+    pub shared: Vec<u32>,
+}
 
 /// The `Activities` service.
 #[derive(Clone)]
 pub(crate) struct ActivitiesService {
-    pub read: ReadContext,
     pub write: WriteContext,
 }
 
@@ -51,8 +63,8 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::CheckApplicationRequest>,
     ) -> Reply<v1::CheckApplicationResponse> {
-        let origin = person::origin(&call, self.country)?;
-        self.answer_check(call.into_inner(), ActivityKind::Applied, &origin)
+        let (origin, request) = self.accept(call)?;
+        self.answer_check(request, ActivityKind::Applied, &origin)
             .await
             .map(Response::new)
     }
@@ -73,8 +85,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::RecordActivityRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let request = call.into_inner();
+        let (origin, request) = self.accept(call)?;
         run_batch(
             request.activities.len(),
             pin!(self.publish_activities(request, &origin)),
@@ -86,8 +97,7 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::CloseActivityRequest>,
     ) -> Reply<v1::CloseActivityResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let subjects = request
             .activities
             .iter()
@@ -109,8 +119,7 @@ impl Activities for ActivitiesService {
 
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
-        let node = self.read.clone();
-        let cases = read_store(move || {
+        let cases = read_store(self, move |node| {
             for case in &mut cases {
                 add_loan_identifiers(&node, &mut case.borrower, &case.case_ref)?;
             }
@@ -118,11 +127,11 @@ impl Activities for ActivitiesService {
         })
         .await?;
 
-        self.write
-            .sharing()?
-            .close(&origin, asked, cases, cause)
-            .await
-            .map(Response::new)
+        let response = match self.at_counter()? {
+            Some(counter) => Box::pin(counter.close(&origin, asked, cases, cause)).await,
+            None => Box::pin(self.write.close_in_feeds(&origin, asked, cases, cause)).await,
+        };
+        response.map(Response::new)
     }
 
     async fn preview_activity(
@@ -138,12 +147,12 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::ListActivityRequest>,
     ) -> Reply<v1::ListActivityResponse> {
-        Ok(Response::new(
-            self.write
-                .sharing()?
-                .list(&call.into_inner().page_token)
-                .await?,
-        ))
+        let page_token = call.into_inner().page_token;
+        let page = match self.at_counter()? {
+            Some(counter) => counter.list(&page_token).await,
+            None => list_own_activity(self, &page_token).await,
+        };
+        page.map(Response::new)
     }
 
     async fn move_activity(
@@ -161,19 +170,17 @@ impl Activities for ActivitiesService {
         &self,
         call: Call<v1::DisputeActivityRequest>,
     ) -> Reply<v1::DisputeActivityResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let (resolver, dispute) = read_dispute(self, &mut request).await?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let person = person::or_account(&request.by, &request.why, &origin)?;
 
         let key = std::mem::take(&mut request.idempotency_key);
         let asked = resolver.idempotency(origin.method.name(), key, &request);
-        let response = self
-            .write
-            .sharing()?
-            .dispute(&origin, asked, dispute, person)
-            .await?;
+        let response = match self.at_counter()? {
+            Some(counter) => Box::pin(counter.dispute(&origin, asked, dispute, person)).await?,
+            None => Box::pin(self.write.dispute_in_feeds(&origin, asked, dispute, person)).await?,
+        };
         Ok(Response::new(v1::DisputeActivityResponse {
             ground: request.ground,
             ..response
@@ -198,10 +205,18 @@ fn in_effect(published: &Published) -> u32 {
     let is_inert =
         |outcome: &&StatementOutcome| matches!(outcome, StatementOutcome::OverDailyLimit);
     let inert = published.outcomes.iter().filter(is_inert).count();
-    u32::try_from(published.statements.len() - inert).unwrap_or(u32::MAX)
+    saturated(published.statements.len() - inert)
 }
 
 impl ActivitiesService {
+    /// `None` if this member has no counter.
+    fn at_counter(&self) -> Result<Option<CounterSharing<'_>>, Status> {
+        let node = &self.write;
+        Ok(self
+            .counter()?
+            .map(|counter| CounterSharing { node, counter }))
+    }
+
     /// Handles `RecordActivity`.
     async fn publish_activities(
         &self,
@@ -231,14 +246,12 @@ impl ActivitiesService {
 
         let key = std::mem::take(&mut request.idempotency_key);
         let request = resolver.idempotency(origin.method.name(), key, &request);
-        let node = self.read.clone();
-        let drafted = read_store(move || with_loan_identifiers(&node, drafted)).await?;
+        let drafted = read_store(self, move |node| with_loan_identifiers(&node, drafted)).await?;
 
-        let answer = self
-            .write
-            .sharing()?
-            .record(origin, request, drafted)
-            .await?;
+        let Some(counter) = self.at_counter()? else {
+            return Err(refusal(ErrorReason::NoCounter, NEEDS_COUNTER));
+        };
+        let answer = Box::pin(counter.record(origin, request, drafted)).await?;
         Ok(answer.map(|answer| crate::publish::with_malformed(answer, malformed)))
     }
 }

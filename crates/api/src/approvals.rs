@@ -12,7 +12,8 @@ use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow}
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
 use interlock_engine::replica::{Action, Write, WriteMode};
-use interlock_record::{SubjectTag, Time};
+use interlock_node::access::Caller;
+use interlock_record::SubjectTag;
 use interlock_wire::methods::Method;
 use interlock_wire::v1::approvals_server::Approvals;
 use interlock_wire::{Violations, timestamp, v1};
@@ -20,21 +21,18 @@ use tokio::time::timeout;
 use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::cases::{add_pending_answers, approvals_of, is_requester};
-pub(super) use self::changes::pending_reinstatements;
-pub(super) use self::changes::pending_statements;
+pub(super) use self::changes::{change_of, pending_reinstatements, pending_statements};
 use self::changes::{first_borrower, pending_change, pending_recall};
 pub(super) use self::reviews::PendingReviews;
-use interlock_node::access::Caller;
-
-use super::borrower::{Borrower, MAX_IDENTIFIERS};
-use super::review::audit_entry;
-use super::review::pages::ANY_PAGE;
-use super::write::Submission;
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
-use crate::requests;
+use crate::borrower::{Borrower, MAX_IDENTIFIERS};
 use crate::requests::person;
-use crate::responses;
-use crate::responses::effect;
+use crate::responses::{effect, person_or_account, stored_time, tag_identifier};
+use crate::review::audit_entry;
+use crate::review::pages::ANY_PAGE;
+use crate::write::Submission;
+use crate::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, read_store, requests, responses,
+};
 
 /// How many items of a change a list shows.
 const ITEMS_LISTED: usize = 10;
@@ -62,7 +60,6 @@ impl Request {
 /// The `Approvals` service.
 #[derive(Clone)]
 pub(crate) struct ApprovalsService {
-    pub read: ReadContext,
     pub write: WriteContext,
 }
 
@@ -90,9 +87,8 @@ impl Approvals for ApprovalsService {
         let after = violations.check("page", after);
         let after = violations.finish(after)?;
 
-        let this = self.clone();
         let id = request.id;
-        let listed = read_store(move || {
+        let listed = read_store(self, move |this| {
             let mut rows = requests(&this)?;
             let total = rows.len() as u64;
             rows.retain(|row| row.id() > after && (id == 0 || row.id() == id));
@@ -134,8 +130,8 @@ impl Approvals for ApprovalsService {
     }
 
     async fn approve(&self, call: Call<v1::ApproveRequest>) -> Reply<v1::ActResponse> {
-        let origin = person::origin(&call, self.country)?;
-        self.answer_approval(Action::Approve, call.into_inner(), &origin)
+        let (origin, request) = self.accept(call)?;
+        self.answer_approval(Action::Approve, request, &origin)
             .await
     }
 
@@ -168,7 +164,7 @@ impl ApprovalsService {
             entries: Vec::new(),
         };
         let preview = self.write.preview(write, WriteMode::Preview).await?;
-        let after = self.with_store(self.store.with_changes(preview.state.changes));
+        let after = self.with_changes(preview.state.changes);
         let effect = preview.result.is_ok().then_some(preview.effect);
         approval.effect = after.effect_on_person(effect, false).await;
         Ok(())
@@ -185,7 +181,11 @@ impl ApprovalsService {
         let person = person::required(&request.by, &request.why, origin, &mut violations);
         let person = violations.finish(person)?;
 
-        if origin.method == Method::Approve && signs(self, request.id).await? {
+        if origin.method == Method::Approve
+            && let Some(row) = self.find_change(request.id).await?
+            && !(row.change.drafts.is_empty() && row.change.reports.is_empty())
+        {
+            // Approving it signs statements.
             self.write.check_can_sign()?;
         }
 
@@ -193,7 +193,11 @@ impl ApprovalsService {
         // A retry is the same call, even if its sender can no longer find the effect.
         let mut approved = request.approved_effect.take();
         if approved.is_none() && origin.method == Method::Approve {
-            approved = requested_effect(self, request.id).await?;
+            // The effect that the request had when it was made. Those of early releases have none.
+            let id = request.id;
+            approved = read_store(self, move |this| this.audit_entry(id))
+                .await?
+                .effect;
         }
         let limit = approved.map(|it| EffectLimit::of(&effect::from_wire(&it)));
         let write = Write::Action {
@@ -223,6 +227,14 @@ impl ReadContext {
             .map_or_default(|it| audit_entry(&key, &it)))
     }
 
+    /// The pending change with this id.
+    pub(super) async fn find_change(&self, id: u64) -> Result<Option<PendingChangeRow>, Status> {
+        read_store(self, move |this| {
+            PendingChangeRow::find(&this.store, id, this.now())
+        })
+        .await
+    }
+
     fn request(
         &self,
         request: &Request,
@@ -245,24 +257,24 @@ pub(super) async fn borrower_of_approval(
     context: &ReadContext,
     id: u64,
 ) -> Result<Option<Borrower>, Status> {
-    let reader = context.clone();
-    if let Some(row) =
-        read_store(move || ApprovalRow::find(&reader.store, id, reader.now())).await?
+    if let Some(row) = read_store(context, move |reader| {
+        ApprovalRow::find(&reader.store, id, reader.now())
+    })
+    .await?
     {
         return context
             .affected_by(&row.act(), borrower_of(&row))
             .await
             .map(Some);
     }
-    let reader = context.clone();
-    read_store(
-        move || match PendingChangeRow::find(&reader.store, id, reader.now())? {
+    read_store(context, move |reader| {
+        match PendingChangeRow::find(&reader.store, id, reader.now())? {
             Some(row) => first_borrower(&reader, &row),
             None => {
                 Ok(SubjectTag::from_slice(&reader.audit_entry(id)?.subject).map(Borrower::of_tag))
             }
-        },
-    )
+        }
+    })
     .await
 }
 
@@ -293,28 +305,9 @@ pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Appr
             act: entry.requested.clone(),
             ..Default::default()
         }),
-        ..borrower
-            .map(|it| approval_for(context, it))
-            .transpose()?
-            .unwrap_or_default()
+        ..approval_for(context, borrower)?
     };
     Ok(with_requester(approval, entry))
-}
-
-/// The effect that a request had when it was made. Those of early releases have none.
-async fn requested_effect(
-    context: &ReadContext,
-    id: u64,
-) -> Result<Option<v1::EffectSummary>, Status> {
-    let context = context.clone();
-    read_store(move || Ok(context.audit_entry(id)?.effect)).await
-}
-
-/// Whether approving a request signs statements.
-async fn signs(context: &ReadContext, id: u64) -> Result<bool, Status> {
-    let context = context.clone();
-    let row = read_store(move || PendingChangeRow::find(&context.store, id, context.now())).await?;
-    Ok(row.is_some_and(|it| !it.change.drafts.is_empty() || !it.change.reports.is_empty()))
 }
 
 /// All pending requests, the oldest first.
@@ -343,8 +336,15 @@ fn retain_person(
     Ok(())
 }
 
-/// An approval with only the fields that name a borrower.
-fn approval_for(context: &ReadContext, borrower: Borrower) -> Result<v1::Approval, LedgerError> {
+/// An approval with only the fields that name a borrower, if there is one.
+fn approval_for(
+    context: &ReadContext,
+    borrower: Option<Borrower>,
+) -> Result<v1::Approval, LedgerError> {
+    let Some(borrower) = borrower else {
+        return Ok(v1::Approval::default());
+    };
+
     let profile = context.profile(&borrower)?;
     let mut customers: BTreeSet<&String> = profile.customers.keys().collect();
     if customers.is_empty() {
@@ -394,9 +394,9 @@ fn approval(
         lift: row.is_lift,
         measure: responses::measure_number(row.terms.measure()),
         until: row.terms.ends_at().map(timestamp),
-        expires_at: Time::from_micros(row.expires_at).map(timestamp),
+        expires_at: stored_time(row.expires_at),
         own: token == Some(row.token.as_str()),
-        ..approval_for(context, borrower_of(row))?
+        ..approval_for(context, Some(borrower_of(row)))?
     })
 }
 
@@ -415,11 +415,7 @@ async fn run_previews<F: Future>(mut previews: Vec<F>) {
 fn with_requester(approval: v1::Approval, entry: v1::AuditEntry) -> v1::Approval {
     v1::Approval {
         id: entry.number,
-        requested_by: if entry.person.is_empty() {
-            entry.by
-        } else {
-            entry.person
-        },
+        requested_by: person_or_account(&entry),
         why: entry.why,
         requested_at: entry.at,
         requested_effect: entry.effect,
@@ -432,23 +428,18 @@ fn borrower_of(row: &ApprovalRow) -> Borrower {
         identifiers,
         customer,
     } = row.target();
-    let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
     Borrower {
-        identifiers,
         customer,
-        by_tag,
-        ..Borrower::default()
+        ..Borrower::stored(identifiers)
     }
 }
 
 /// An identifier's tags under every pepper, since its evidence may be under any of them.
 fn by_tags(identifier: &IdentifierTags) -> impl Iterator<Item = v1::Identifier> {
-    identifier.all.iter().map(|tag| v1::Identifier {
-        id_type: identifier
-            .id_type
-            .map_or(0, |it| v1::IdType::from(it).into()),
-        by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
-    })
+    identifier
+        .all
+        .iter()
+        .map(|tag| tag_identifier(identifier.id_type, *tag))
 }
 
 #[cfg(test)]

@@ -10,11 +10,12 @@ use interlock_wire::{ErrorReason, refusal, v1};
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::write::{BackupMade, Disclosure};
-use super::{ReadContext, WriteContext, deref_to_read_context};
+use crate::queries::journal_stream::{MessageSender, Messages};
 use crate::requests::person;
+use crate::write::{BackupMade, Disclosure};
+use crate::{Reply, WriteContext, deref_to_read_context};
 
 /// The name of a backup in the audit log.
 pub const BACKUP_ACT: &str = "BACKUP";
@@ -26,12 +27,11 @@ const MAX_WAITING: usize = 8;
 /// waits for its end.
 const MAX_STALL: Duration = Duration::from_secs(60);
 
-type Sent = mpsc::Sender<Result<v1::MakeBackupResponse, Status>>;
+type Sent = MessageSender<v1::MakeBackupResponse>;
 
 /// The `Backup` service.
 #[derive(Clone)]
 pub(crate) struct BackupService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// The content keys, for backups.
     pub content_keys: ContentKeys,
@@ -41,30 +41,31 @@ deref_to_read_context!(BackupService);
 
 #[tonic::async_trait]
 impl Backup for BackupService {
-    type MakeBackupStream = ReceiverStream<Result<v1::MakeBackupResponse, Status>>;
+    type MakeBackupStream = Messages<v1::MakeBackupResponse>;
 
     async fn make_backup(
         &self,
         call: Request<v1::MakeBackupRequest>,
-    ) -> Result<Response<Self::MakeBackupStream>, Status> {
+    ) -> Reply<Self::MakeBackupStream> {
         // Audited first: a download that breaks off has disclosed data too.
         let origin = person::origin(&call, self.country)?;
         let entry = origin.entry(BACKUP_ACT, "download started".to_owned());
         self.write.submit(&origin, Disclosure(entry)).await?;
         let (sender, pieces) = mpsc::channel(MAX_WAITING);
         let this = self.clone();
-        let runtime = Handle::current();
-        tokio::task::spawn_blocking(move || this.make_backup_now(&origin, &sender, &runtime));
+
+        tokio::task::spawn_blocking(move || this.make_backup_now(&origin, &sender));
         Ok(Response::new(ReceiverStream::new(pieces)))
     }
 }
 
 impl BackupService {
     /// Blocks: must run on a thread of its own.
-    fn make_backup_now(&self, origin: &person::Origin, sender: &Sent, runtime: &Handle) {
+    fn make_backup_now(&self, origin: &person::Origin, sender: &Sent) {
+        let runtime = Handle::current();
         let mut pieces = Pieces {
             sender,
-            runtime: runtime.clone(),
+
             piece: Vec::new(),
         };
         let last = match self
@@ -104,7 +105,7 @@ impl BackupService {
 /// Cuts the file into pieces and sends them; waits for the client.
 struct Pieces<'a> {
     sender: &'a Sent,
-    runtime: Handle,
+
     piece: Vec<u8>,
 }
 
@@ -124,9 +125,7 @@ impl Write for Pieces<'_> {
         let message = v1::MakeBackupResponse {
             kind: Some(Kind::Piece(piece)),
         };
-        let sent = self
-            .runtime
-            .block_on(self.sender.send_timeout(Ok(message), MAX_STALL));
+        let sent = Handle::current().block_on(self.sender.send_timeout(Ok(message), MAX_STALL));
         sent.map_err(|_| io::Error::other("the client is not reading the backup"))
     }
 }

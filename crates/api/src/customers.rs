@@ -8,10 +8,12 @@ use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CustomerRow, PepperId, StoredRow as _};
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key,
+    CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key, row,
 };
 use interlock_engine::local::{Actor, RegistrationKind};
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged, Write};
+use interlock_node::access::Caller;
+use interlock_node::sentences::sentence_and_code;
 use interlock_node_transport::system::threads::run_batch;
 use interlock_record::{Time, hex, unhex};
 use interlock_wire::v1::customers_server::Customers;
@@ -20,16 +22,12 @@ use tonic::{Request as Call, Response, Status};
 
 use self::preview::CustomersPreview;
 pub(super) use self::warnings::diagnostic;
-use interlock_node::access::Caller;
-use interlock_node::sentences::sentence_and_code;
-
 use self::warnings::warning;
-use super::borrower::{Borrower, Names, Resolver, Timing, wipe_identifiers};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+use crate::borrower::{Borrower, Names, Resolver, wipe_identifiers};
 use crate::diagnostics::InvalidItem;
-use crate::requests;
-use crate::requests::person;
-use crate::requests::{page_limit, reference_format};
+use crate::requests::{invalid, page_limit, person, reference_format};
+use crate::responses::saturated;
+use crate::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store, requests};
 
 /// The most customers of one request.
 const MAX_CUSTOMERS: usize = 1_000;
@@ -41,7 +39,6 @@ const CUSTOMERS_LISTED: requests::PageSize = (1_000, 10_000);
 /// The `Customers` service.
 #[derive(Clone)]
 pub(crate) struct CustomersService {
-    pub read: ReadContext,
     pub write: WriteContext,
 }
 
@@ -53,8 +50,7 @@ impl Customers for CustomersService {
         &self,
         call: Call<v1::AddCustomersRequest>,
     ) -> Reply<v1::AddCustomersResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let count = request.customers.len();
         let (customers, answer) = run_batch(
             count,
@@ -136,13 +132,11 @@ impl Customers for CustomersService {
     ) -> Reply<v1::RemoveCustomersResponse> {
         let origin = person::origin(&call, self.country)?;
         let references = call.into_inner().references;
-        let mut violations = Violations::default();
         let count = references.len();
         if count == 0 || count > MAX_CUSTOMERS {
             let message = format!("expected 1 to {MAX_CUSTOMERS} references, got {count}");
-            violations.add("references", message);
+            return Err(invalid("references", message));
         }
-        violations.finish(Some(()))?;
         let change = CustomersChange::Remove(references, origin.account());
         let (changed, _) = self
             .write
@@ -167,8 +161,7 @@ impl Customers for CustomersService {
         let after = unhex(&request.page_token).ok_or("expected a token from the previous page");
         let after = violations.check("page_token", after);
         let after = violations.finish(after)?;
-        let this = self.clone();
-        let listed = read_store(move || {
+        let listed = read_store(self, move |this| {
             if request.references.is_empty() {
                 this.customers_after(&after, size)
             } else {
@@ -188,7 +181,7 @@ fn with_counts(
     v1::AddCustomersResponse {
         added: done.added,
         changed: done.changed,
-        unchanged: u32::try_from(done.unchanged.len()).unwrap_or(u32::MAX),
+        unchanged: saturated(done.unchanged.len()),
         warnings: done
             .warnings
             .iter()
@@ -266,17 +259,16 @@ impl CustomersService {
         others: usize,
         origin: Option<&person::Origin>,
     ) -> Result<(Vec<(u32, CustomerDraft)>, v1::AddCustomersResponse), Status> {
-        let mut violations = Violations::default();
         let count = request.customers.len() + others;
         if count == 0 || count > MAX_CUSTOMERS {
             let message = format!("expected 1 to {MAX_CUSTOMERS} customers, got {count}");
-            violations.add("customers", message);
+
             let all = request
                 .customers
                 .iter_mut()
                 .flat_map(|customer| &mut customer.identifiers);
             wipe_identifiers(all);
-            return violations.finish(None);
+            return Err(invalid("customers", message));
         }
 
         let identifiers = request
@@ -314,16 +306,9 @@ impl CustomersService {
         }
         origin.map_or(Ok(()), |origin| resolver.check_audited(origin, &[]))?;
 
-        let groups = customers
-            .iter()
-            .map(|(_, it)| &it.group)
-            .filter(|group| !group.is_empty());
-        let unknown = groups.filter(|group| !self.settings.groups.contains_key(*group));
-        let groups_without_limit = unknown
-            .cloned()
-            .collect::<BTreeSet<_>>()
-            .into_iter()
-            .collect();
+        let mut unknown: BTreeSet<_> = customers.iter().map(|(_, it)| &it.group).collect();
+        unknown.retain(|group| !group.is_empty() && !self.settings.groups.contains_key(*group));
+        let groups_without_limit = unknown.into_iter().cloned().collect();
         Ok((
             customers,
             v1::AddCustomersResponse {
@@ -378,8 +363,7 @@ impl CustomersService {
 
 impl ReadContext {
     pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerError> {
-        let row = self.store.get(Column::Local, &customer_key(reference))?;
-        row.map(|bytes| CustomerRow::decode(&bytes)).transpose()
+        row(&self.store, &customer_key(reference))
     }
 
     /// What to enforce for a customer at `at`, and the decision on each of the person's tags.
@@ -390,7 +374,7 @@ impl ReadContext {
     ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerError> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
-        let person = self.decide(&borrower, &profile, Timing::InForce, at);
+        let person = self.decide(&borrower, &profile, at);
         let customer = person.of_customer(reference, &self.required_peppers());
         Ok((
             customer,

@@ -7,32 +7,31 @@ mod review_charter;
 mod voided_effect;
 
 use std::collections::BTreeSet;
-use std::pin::Pin;
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::{ForkRow, HeadRow, LogRow, StatementRow};
+use interlock_engine::ledger::rows::{ForkRow, HeadRow, StatementRow};
 use interlock_engine::ledger::{
-    Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, sequence_of_key,
+    Column, Ledger as _, LedgerError, feed_key, feed_of_key, index_key, row, sequence_of_key,
 };
-use interlock_engine::replica::{
-    flags_revived_by, latest_held, record_at, signed_charters, voided_records,
-};
+use interlock_engine::replica::{flags_revived_by, latest_held, signed_charters, voided_records};
 use interlock_node::peers::Links;
-use interlock_record::{Erase, FeedHead, FeedId, FeedNumber, MemberId, Statement};
-use interlock_rules::charter::{BadCharter, CharterSignature, SignedCharter};
+use interlock_record::{Erase, FeedId, FeedNumber, MemberId, Statement, VerifiedRecord};
+use interlock_rules::charter::{BadCharter, Charter, CharterSignature, SignedCharter};
 use interlock_types::loss::MAX_VOIDED_RECORDS;
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
-use tokio_stream::Stream;
-use tokio_stream::wrappers::ReceiverStream;
+use tonic::codegen::BoxStream;
 use tonic::{Request as Call, Response, Status};
 
 use self::preview_policy::policy_preview;
 use self::review_charter::charter_review;
 use self::voided_effect::read_voided_effect;
-use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
-use crate::requests;
-use crate::requests::person;
+use crate::queries::journal_stream::Messages;
+use crate::queries::records::last_sequence;
+use crate::responses::saturated;
+use crate::{
+    ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store, requests,
+};
 
 /// How many held records a listing has by default, and at most.
 const HELD_LISTED: requests::PageSize = (100, 1_000);
@@ -42,7 +41,6 @@ const REVIVED_LISTED: usize = 10;
 /// The `Governance` service.
 #[derive(Clone)]
 pub(crate) struct GovernanceService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// The streams to and from peers, and the drafts that they exchange.
     pub links: Arc<Links>,
@@ -56,22 +54,21 @@ impl Governance for GovernanceService {
         &self,
         call: Call<v1::ApplyCharterRequest>,
     ) -> Reply<v1::ApplyCharterResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let charter = signed(call.into_inner())?;
+        let (origin, request) = self.accept(call)?;
+        let charter = signed(request)?;
         let applied = self.write.submit(&origin, charter).await?;
         let version = applied.map_err(|error| refused(&error))?;
         Ok(Response::new(v1::ApplyCharterResponse { version }))
     }
 
-    type ListChartersStream = Pin<Box<dyn Stream<Item = Result<v1::SignedCharter, Status>> + Send>>;
+    type ListChartersStream = BoxStream<v1::SignedCharter>;
 
     async fn list_charters(
         &self,
         call: Call<v1::ListChartersRequest>,
     ) -> Reply<Self::ListChartersStream> {
         let from = call.into_inner().from_version;
-        let this = self.clone();
-        let charters = read_store(move || this.charters_from(from)).await?;
+        let charters = read_store(self, move |this| this.charters_from(from)).await?;
         Ok(Response::new(Box::pin(tokio_stream::iter(
             charters.into_iter().map(Ok),
         ))))
@@ -106,18 +103,11 @@ impl Governance for GovernanceService {
     }
 
     async fn release(&self, call: Call<v1::ReleaseRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let statement = requests::release(&request)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.write
-            .publish(
-                &origin,
-                key,
-                &request,
-                vec![statement],
-                Some(origin.account()),
-            )
+            .publish(&origin, key, &request, statement, origin.account())
             .await
     }
 
@@ -135,36 +125,19 @@ impl Governance for GovernanceService {
             held_place(&request.page_token).ok_or("expected a token from the previous page");
         let after = violations.check("page_token", after);
         let (member, after) = violations.finish(member.zip(after))?;
-        let this = self.clone();
-        let listed = read_store(move || {
-            let mut listed = this.held(member, after, limit)?;
-            for record in listed
-                .records
-                .iter_mut()
-                .filter(|it| it.sequence == request.describe_sequence)
-            {
-                this.describe_held(record)?;
-            }
-            Ok(listed)
-        });
+        let described = request.describe_sequence;
+        let listed = read_store(self, move |this| this.held(member, after, limit, described));
         Ok(Response::new(listed.await?))
     }
 
     async fn erase(&self, call: Call<v1::EraseRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let erase = requests::erase(&request)?;
         check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
         let key = std::mem::take(&mut request.idempotency_key);
         self.write
-            .publish(
-                &origin,
-                key,
-                &request,
-                vec![statement],
-                Some(origin.account()),
-            )
+            .publish(&origin, key, &request, statement, origin.account())
             .await
     }
 
@@ -189,8 +162,10 @@ impl Governance for GovernanceService {
             member,
             number: FeedNumber(feed),
         };
-        let store = self.store.clone();
-        let records = read_store(move || voided_records(&store, feed, after_sequence)).await?;
+        let records = read_store(&self.store, move |store| {
+            voided_records(&store, feed, after_sequence)
+        })
+        .await?;
         let effect = if with_effect {
             Some(read_voided_effect(self, feed, after_sequence).await?)
         } else {
@@ -214,7 +189,7 @@ impl Governance for GovernanceService {
         }))
     }
 
-    type PreviewPolicyStream = ReceiverStream<Result<v1::PreviewPolicyResponse, Status>>;
+    type PreviewPolicyStream = Messages<v1::PreviewPolicyResponse>;
 
     async fn preview_policy(
         &self,
@@ -223,7 +198,7 @@ impl Governance for GovernanceService {
         policy_preview(self, &call.get_ref().policy).map(Response::new)
     }
 
-    type ReviewCharterStream = ReceiverStream<Result<v1::ReviewCharterResponse, Status>>;
+    type ReviewCharterStream = Messages<v1::ReviewCharterResponse>;
 
     async fn review_charter(
         &self,
@@ -235,8 +210,7 @@ impl Governance for GovernanceService {
     }
 
     async fn list_forks(&self, _: Call<v1::ListForksRequest>) -> Reply<v1::ListForksResponse> {
-        let this = self.clone();
-        let forks = read_store(move || this.forks()).await?;
+        let forks = read_store(self, |this| this.forks()).await?;
         Ok(Response::new(v1::ListForksResponse { forks }))
     }
 }
@@ -262,7 +236,12 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
     )))
 }
 
-pub(super) fn charter_text(document: Vec<u8>) -> Result<String, Status> {
+fn parse_draft(document: Vec<u8>) -> Result<Charter, Status> {
+    let draft = Charter::parse("draft", &charter_text(document)?);
+    draft.map_err(|error| refused(&error.into()))
+}
+
+fn charter_text(document: Vec<u8>) -> Result<String, Status> {
     String::from_utf8(document).map_err(|_| {
         refusal(
             ErrorReason::BadRequest,
@@ -307,9 +286,8 @@ pub(super) async fn check_revives_nothing(
     context: &ReadContext,
     erase: &Erase,
 ) -> Result<(), Status> {
-    let context = context.clone();
     let erase = erase.clone();
-    let read = move || {
+    let revived = read_store(context, move |context| {
         flags_revived_by(
             &context.store,
             &context.charters.now(),
@@ -317,8 +295,8 @@ pub(super) async fn check_revives_nothing(
             context.me,
             context.now(),
         )
-    };
-    let revived = read_store(read).await?;
+    })
+    .await?;
     if revived.is_empty() {
         return Ok(());
     }
@@ -343,9 +321,8 @@ pub(super) async fn check_revives_nothing(
 impl GovernanceService {
     fn charters_from(&self, version: u32) -> Result<Vec<v1::SignedCharter>, LedgerError> {
         let charters = self.charters.now();
-        let first = charters.chain()[0].clone();
         let first = SignedCharter {
-            document: first.text.clone(),
+            document: charters.chain()[0].text.clone(),
             signatures: Vec::new(),
         };
         let later = signed_charters(&self.store, version.max(2))?;
@@ -368,32 +345,24 @@ impl GovernanceService {
         Ok(named.collect())
     }
 
+    /// A page of held records. Those with the sequence number `described` are also described.
     fn held(
         &self,
         member: Option<MemberId>,
         after: Option<(FeedId, u64)>,
         limit: usize,
+        described: u64,
     ) -> Result<v1::ListHeldResponse, LedgerError> {
         let charters = self.charters.now();
         let mut listed = v1::ListHeldResponse::default();
-        let members = &charters.newest().members;
-        let wanted = members
-            .iter()
-            .filter(|(id, _)| member.is_none_or(|only| only == **id));
-        let feeds = wanted.flat_map(|(member, state)| {
-            state.feeds.keys().map(|number| FeedId {
-                member: *member,
-                number: *number,
-            })
+        let feeds = charters.newest().feeds().filter(|feed| {
+            member.is_none_or(|only| only == feed.member)
+                && after.is_none_or(|(last, _)| *feed >= last)
+                && charters.longest_reach(*feed).is_some()
         });
-        let feeds = feeds.filter(|feed| after.is_none_or(|(last, _)| *feed >= last));
 
-        for feed in feeds.filter(|feed| charters.longest_reach(*feed).is_some()) {
-            let Some(head) = self.store.get(Column::Heads, &feed_key(feed))? else {
-                continue;
-            };
-            let head = decode_row::<HeadRow>(&head)?.head;
-            let head = FeedHead::from_bytes(&head).map_or(0, |head| head.sequence);
+        for feed in feeds {
+            let head = last_sequence(&self.store, feed)?;
 
             let next = after
                 .filter(|(last, _)| *last == feed)
@@ -408,7 +377,12 @@ impl GovernanceService {
                     listed.next_page_token = last.unwrap_or_default();
                     return Ok(listed);
                 }
-                listed.records.push(self.held_record(feed, sequence, &row)?);
+                let record = row.verified()?;
+                let mut held = self.held_record(feed, sequence, &record)?;
+                if sequence == described {
+                    self.describe_held(&record, &mut held)?;
+                }
+                listed.records.push(held);
             }
         }
         Ok(listed)
@@ -418,43 +392,35 @@ impl GovernanceService {
         &self,
         feed: FeedId,
         sequence: u64,
-        row: &LogRow,
+        record: &VerifiedRecord,
     ) -> Result<v1::HeldRecord, LedgerError> {
-        let header = row.verified()?.header().clone();
+        let header = record.header();
         let from = index_key(feed, sequence);
         let to = index_key(feed, sequence + 1);
         let releases = self.store.range(Column::Releases, &from, &to, usize::MAX)?;
-        let mut released_by: Vec<String> = releases
+        let released_by: BTreeSet<_> = releases
             .iter()
             .filter_map(|(_, value)| StatementRow::from_bytes(Column::Releases, value).ok())
             .map(|release| release.position.member.to_string())
             .collect();
-        released_by.sort_unstable();
-        released_by.dedup();
+
         Ok(v1::HeldRecord {
             member: feed.member.to_string(),
             feed: feed.number.0,
             sequence,
             flags: header.flags,
-            released_by,
+            released_by: released_by.into_iter().collect(),
             needed: self.charters.now().policy_at(header.time).release_k,
             ..Default::default()
         })
     }
 
     /// Counts a held record's flags by reason, and the customers that they are about.
-    fn describe_held(&self, held: &mut v1::HeldRecord) -> Result<(), LedgerError> {
-        let Ok(member) = held.member.parse() else {
-            return Ok(());
-        };
-        let feed = FeedId {
-            member,
-            number: FeedNumber(held.feed),
-        };
-        let Some(row) = record_at(&self.store, feed, held.sequence)? else {
-            return Ok(());
-        };
-        let record = row.verified()?;
+    fn describe_held(
+        &self,
+        record: &VerifiedRecord,
+        held: &mut v1::HeldRecord,
+    ) -> Result<(), LedgerError> {
         let mut customers = BTreeSet::new();
         for (_, _, statement) in
             record.statements(self.charters.now().rules_at(record.header().time))
@@ -464,7 +430,7 @@ impl GovernanceService {
                 customers.extend(self.references(flag.subject)?);
             }
         }
-        held.customers = u32::try_from(customers.len()).unwrap_or(u32::MAX);
+        held.customers = saturated(customers.len());
         Ok(())
     }
 
@@ -474,8 +440,7 @@ impl GovernanceService {
             let (Some(feed), Some(sequence)) = (feed_of_key(&key), sequence_of_key(&key)) else {
                 continue;
             };
-            let head = self.store.get(Column::Heads, &feed_key(feed))?;
-            let head = head.map(|head| decode_row::<HeadRow>(&head)).transpose()?;
+            let head = row::<HeadRow>(&self.store, &feed_key(feed))?;
             forks.push(v1::Fork {
                 member: feed.member.to_string(),
                 feed: feed.number.0,

@@ -31,7 +31,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::Request;
 use tonic::service::{Routes, RoutesBuilder};
 
-use super::{
+use crate::{
     AccessService, ActivitiesService, ApprovalsService, BackupService, CaseworkService,
     CustomersService, GovernanceService, ImportsService, LoansService, OperatorService,
     PlatformService, ProofService, ProtectionMonitor, ReadContext, ReadState, Reply,
@@ -99,20 +99,17 @@ impl ServiceHandles {
 
     /// The services that work on the member's data.
     pub fn member_routes(&self) -> RoutesBuilder {
-        let read = || self.read.clone();
-        let write = || self.write_context();
+        let write = || WriteContext::new(self);
         let needs_notice = self.needs_notice;
         let summaries = Arc::default();
         let content_keys = self.content_keys.clone();
         let loans = LoansService {
-            read: read(),
             write: write(),
             needs_notice,
             min_overdue_amount: self.loans.minimum(),
             arrears: self.protection.arrears.clone(),
         };
         let reports = ReportsService {
-            read: read(),
             write: write(),
             summaries: Arc::clone(&summaries),
             arrears: Arc::clone(&self.protection.arrears),
@@ -120,58 +117,38 @@ impl ServiceHandles {
 
         let mut routes = Routes::builder();
         if let Some(clock) = self.read.clock.stepped() {
-            let writer = self.read.writer.clone();
-            let has_standbys = self.read.cluster.is_some();
-            routes.add_service(SteppingServer::new(SteppingService::new(
-                clock.clone(),
-                writer,
-                has_standbys,
-            )));
+            routes.add_service(SteppingServer::new(SteppingService {
+                clock: clock.clone().into(),
+                writer: self.read.writer.clone(),
+                has_standbys: self.read.cluster.is_some(),
+            }));
         }
 
         routes
             .add_service(PlatformServer::new(self.platform_service()))
             .add_service(OperatorServer::new(self.operator_service()))
-            .add_service(ActivitiesServer::new(ActivitiesService {
-                read: read(),
-                write: write(),
-            }))
-            .add_service(ApprovalsServer::new(ApprovalsService {
-                read: read(),
-                write: write(),
-            }))
+            .add_service(ActivitiesServer::new(ActivitiesService { write: write() }))
+            .add_service(ApprovalsServer::new(ApprovalsService { write: write() }))
             .add_service(BackupServer::new(BackupService {
-                read: read(),
                 write: write(),
                 content_keys,
             }))
             .add_service(CaseworkServer::new(CaseworkService {
-                read: read(),
                 write: write(),
                 summaries,
                 needs_notice,
                 tokens: self.access.tokens().clone(),
             }))
-            .add_service(CustomersServer::new(CustomersService {
-                read: read(),
-                write: write(),
-            }))
+            .add_service(CustomersServer::new(CustomersService { write: write() }))
             .add_service(GovernanceServer::new(GovernanceService {
-                read: read(),
                 write: write(),
                 links: self.links.clone(),
             }))
             .add_service(ImportsServer::new(ImportsService(loans.clone())))
             .add_service(LoansServer::new(loans))
-            .add_service(ProofServer::new(ProofService {
-                read: read(),
-                write: write(),
-            }))
+            .add_service(ProofServer::new(ProofService { write: write() }))
             .add_service(ReportsServer::new(reports))
-            .add_service(ReviewServer::new(ReviewService {
-                read: read(),
-                write: write(),
-            }))
+            .add_service(ReviewServer::new(ReviewService { write: write() }))
             .add_service(AccessServer::new(AccessService {
                 access: self.access.clone(),
                 write: write(),
@@ -180,11 +157,8 @@ impl ServiceHandles {
     }
 
     pub(crate) fn platform_service(&self) -> PlatformService {
-        let read = self.read.clone();
-        let write = self.write_context();
         PlatformService {
-            read,
-            write,
+            write: WriteContext::new(self),
             needs_notice: self.needs_notice,
         }
     }
@@ -202,7 +176,6 @@ impl ServiceHandles {
 
     pub(crate) fn operator_service(&self) -> OperatorService {
         let Self {
-            read,
             disk,
             links,
             protection,
@@ -210,24 +183,11 @@ impl ServiceHandles {
             ..
         } = self.clone();
         OperatorService {
-            read,
-            write: self.write_context(),
+            write: WriteContext::new(self),
             disk,
             links,
             protection,
             started_at,
         }
-    }
-
-    pub(crate) fn write_context(&self) -> WriteContext {
-        let Self {
-            read,
-            writer,
-            links,
-            disk,
-            salts,
-            ..
-        } = self.clone();
-        WriteContext::new(read, writer, links, disk, salts)
     }
 }

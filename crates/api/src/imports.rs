@@ -18,16 +18,18 @@ use interlock_wire::v1::imports_server::Imports;
 use interlock_wire::v1::loans_server::Loans as _;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;
-use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::{Request as Call, Response, Status};
 
-use super::review::pages::ANY_PAGE;
-use super::write::Submission;
-use super::{ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store};
-use crate::requests;
-use crate::requests::person::{self, ImportId, Origin};
-use crate::responses::act_refused;
+use crate::requests::invalid;
+use crate::requests::person::{ImportId, Origin};
 use crate::responses::effect::encode_warning;
+use crate::responses::{act_refused, measure_changes, person_or_account, stored_time};
+use crate::review::pages::ANY_PAGE;
+use crate::write::Submission;
+use crate::{
+    ActivitiesService, CustomersService, LoansService, ReadContext, Reply, read_store, requests,
+};
 
 const MAX_NAME_BYTES: usize = 255;
 const MAX_WARNING_BYTES: usize = 32_768;
@@ -40,9 +42,9 @@ pub(crate) struct ImportsService(pub LoansService);
 #[tonic::async_trait]
 impl Imports for ImportsService {
     async fn start_import(&self, call: Call<v1::StartImportRequest>) -> Reply<v1::Import> {
-        let origin = person::origin(&call, self.0.read.country)?;
-        let is_map_confirmed = call.get_ref().map_confirmed;
-        let file = read_file(&self.0, call.into_inner())?;
+        let (origin, request) = self.0.accept(call)?;
+        let is_map_confirmed = request.map_confirmed;
+        let file = read_file(&self.0, request)?;
         require_role(file.kind())?;
         if !is_map_confirmed {
             return Err(refusal(ErrorReason::ImportRefused, MAP_REQUIRED));
@@ -85,7 +87,7 @@ impl Imports for ImportsService {
             ..
         }) = &batch
         {
-            let as_of = file.as_of.and_then(Time::from_micros).map(timestamp);
+            let as_of = file.as_of.and_then(stored_time);
             if list.name != file.list || list.as_of != as_of || list.confirm {
                 return Err(self.refusal(id, "was not started for this complete list"));
             }
@@ -103,7 +105,7 @@ impl Imports for ImportsService {
         }
 
         extensions.insert(ImportId(id));
-        let read = self.0.read.clone();
+
         let write = self.0.write.clone();
         macro_rules! forward {
             ($($kind:ident => $service:expr, $method:ident;)+) => {
@@ -114,10 +116,10 @@ impl Imports for ImportsService {
         }
         let outcome = forward! {
             ReportLoans => self.0, report_loans;
-            RecordActivity => ActivitiesService { read, write }, record_activity;
-            CloseActivity => ActivitiesService { read, write }, close_activity;
-            AddCustomers => CustomersService { read, write }, add_customers;
-            RemoveCustomers => CustomersService { read, write }, remove_customers;
+            RecordActivity => ActivitiesService { write }, record_activity;
+            CloseActivity => ActivitiesService { write }, close_activity;
+            AddCustomers => CustomersService { write }, add_customers;
+            RemoveCustomers => CustomersService { write }, remove_customers;
         };
         Ok(Response::new(v1::SendImportBatchResponse {
             outcome: Some(outcome),
@@ -125,8 +127,8 @@ impl Imports for ImportsService {
     }
 
     async fn finish_import(&self, call: Call<v1::FinishImportRequest>) -> Reply<v1::Import> {
-        let origin = person::origin(&call, self.0.read.country)?;
-        let import = self.permitted(call.get_ref().id).await?;
+        let (origin, request) = self.0.accept(call)?;
+        let import = self.permitted(request.id).await?;
         self.submit(&origin, Write::FinishImport(import.id)).await
     }
 
@@ -156,9 +158,8 @@ impl Imports for ImportsService {
         );
         let last = violations.finish(last)?;
 
-        let this = self.0.read.clone();
         let require_notice = self.0.needs_notice;
-        let listed = read_store(move || {
+        let listed = read_store(&self.0, move |this| {
             let mut rows = match id {
                 0 => ImportRow::list(&this.store, last, limit + 1)?,
                 id => Vec::from_iter(ImportRow::find(&this.store, id)?),
@@ -227,8 +228,8 @@ impl Imports for ImportsService {
     }
 
     async fn undo_import(&self, call: Call<v1::UndoImportRequest>) -> Reply<v1::Import> {
-        let origin = person::origin(&call, self.0.read.country)?;
-        let import = self.permitted(call.get_ref().id).await?;
+        let (origin, request) = self.0.accept(call)?;
+        let import = self.permitted(request.id).await?;
         require_reason(&origin)?;
         self.0.write.check_can_sign()?;
         self.submit(&origin, Write::UndoImport(import.id)).await
@@ -244,18 +245,16 @@ impl ImportsService {
             .commit(origin, Submission::new(write, person, None))
             .await?;
         let mut row = self.find(id).await?;
-        let this = self.0.read.clone();
         if !Caller::require()?.may_look_up() {
             row.file.measures.clear();
         }
-        read_store(move || this.import(row))
+        read_store(&self.0, move |this| this.import(row))
             .await
             .map(Response::new)
     }
 
     async fn find(&self, id: u64) -> Result<ImportRow, Status> {
-        let store = self.0.store.clone();
-        read_store(move || ImportRow::find(&store, id))
+        read_store(&self.0.store, move |store| ImportRow::find(&store, id))
             .await?
             .ok_or_else(|| self.refusal(id, "does not exist"))
     }
@@ -275,22 +274,15 @@ impl ReadContext {
     /// An import with its history from the audit log. Blocks.
     pub(super) fn import(&self, row: ImportRow) -> Result<v1::Import, LedgerError> {
         let event = |number| {
-            let v1::AuditEntry {
-                at,
-                by,
-                person,
-                why,
-                ..
-            } = self.audit_entry(number)?;
-            let why = if why == Actor::node().why() {
-                String::new()
-            } else {
-                why
-            };
+            let entry = self.audit_entry(number)?;
             Ok::<_, LedgerError>(v1::ImportEvent {
-                at,
-                by: if person.is_empty() { by } else { person },
-                why,
+                at: entry.at,
+                by: person_or_account(&entry),
+                why: if entry.why == Actor::node().why() {
+                    String::new()
+                } else {
+                    entry.why
+                },
             })
         };
 
@@ -411,15 +403,6 @@ fn keyed(context: &ReadContext, hash: &[u8]) -> Vec<Vec<u8>> {
 }
 
 fn file(row: ImportFile) -> v1::ImportFile {
-    let measures = row
-        .measures
-        .iter()
-        .map(|it| v1::MeasureChange {
-            from: it.from,
-            to: it.to,
-            subjects: it.subjects,
-        })
-        .collect();
     v1::ImportFile {
         kind: row.kind,
         name: row.name,
@@ -427,8 +410,8 @@ fn file(row: ImportFile) -> v1::ImportFile {
         items: row.items,
         changes: row.changes,
         refused: row.refused,
-        measures,
-        as_of: row.as_of.and_then(Time::from_micros).map(timestamp),
+        measures: measure_changes(&row.measures),
+        as_of: row.as_of.and_then(stored_time),
         applied_measure: row.applied_measure,
         correction: row.correction,
         backfill: row.backfill,
@@ -446,12 +429,9 @@ fn require_role(kind: ImportKind) -> Result<(), Status> {
 }
 
 fn require_reason(origin: &Origin) -> Result<(), Status> {
-    let mut violations = Violations::default();
     if origin.person().is_some() && !origin.account().gave_reason() {
-        violations.add(
-            "why",
-            "a person must give a reason for an import or its undo",
-        );
+        let why = "a person must give a reason for an import or its undo";
+        return Err(invalid("why", why));
     }
-    violations.finish(Some(()))
+    Ok(())
 }

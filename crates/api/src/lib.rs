@@ -1,5 +1,5 @@
-//! The API's gRPC services. Each is a struct that holds only what its handlers need: a `ReadContext`
-//! (`read.rs`), a `WriteContext` if it writes (`write.rs`), and its own state. `handles.rs` builds them.
+//! The API's gRPC services. Each is a struct that holds only what its handlers need: a `WriteContext`
+//! (`write.rs`), which includes a `ReadContext` (`read.rs`), and its own state. `handles.rs` builds them.
 //!
 //! A handler converts its request (`requests`, and `borrower` for identifiers), reads (`queries`) or writes
 //! (`publish` for statements), and converts the result (`responses`). `diagnostics` has the codes of problems,
@@ -33,8 +33,12 @@ mod stepping;
 pub mod warning;
 mod write;
 
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
 use interlock_engine::ledger::rows::StoredRow;
-use interlock_engine::ledger::{Column, KEYS_END, Ledger as _, LedgerError, Row, end_of_prefix};
+use interlock_engine::ledger::{
+    CUSTOMERS, Column, KEYS_END, LOANS, Ledger as _, LedgerError, Row, end_of_prefix,
+};
 use interlock_engine::replica::Seed;
 use interlock_node::access::Caller;
 use interlock_node::storage::reads::{
@@ -91,25 +95,29 @@ struct SubjectScan {
 
 impl SubjectScan {
     fn new(store: &Store, column: Column, rows_at_once: usize) -> Self {
-        Self::from(store, column, &[], rows_at_once)
-    }
-
-    /// Only the keys with this prefix.
-    fn prefixed(store: &Store, column: Column, prefix: &[u8], rows_at_once: usize) -> Self {
-        Self {
-            end: end_of_prefix(prefix),
-            ..Self::from(store, column, prefix, rows_at_once)
-        }
-    }
-
-    /// From this key on.
-    fn from(store: &Store, column: Column, key: &[u8], rows_at_once: usize) -> Self {
         Self {
             store: store.clone(),
             column,
             rows_at_once,
-            from: Some(key.to_vec()),
+            from: Some(Vec::new()),
             end: KEYS_END.to_vec(),
+        }
+    }
+
+    /// This member's loans.
+    fn loans(store: &Store, rows_at_once: usize) -> Self {
+        Self {
+            from: Some(LOANS.to_vec()),
+            end: end_of_prefix(LOANS),
+            ..Self::new(store, Column::Retention, rows_at_once)
+        }
+    }
+
+    /// This member's customers, and the rows that follow them in their column.
+    fn customers(store: &Store, rows_at_once: usize) -> Self {
+        Self {
+            from: Some(CUSTOMERS.to_vec()),
+            ..Self::new(store, Column::Local, rows_at_once)
         }
     }
 
@@ -149,11 +157,14 @@ impl SubjectScan {
     }
 }
 
-/// Runs work that reads the store for a call, off the tasks that serve others. Requires a caller.
-async fn read_store<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+/// Runs work that reads the store for a call, off the tasks that serve others. The work gets a clone of
+/// `source`, such as a service or its store. Requires a caller.
+async fn read_store<S: Clone + Send + 'static, T: Send + 'static>(
+    source: &S,
+    work: impl FnOnce(S) -> Result<T, LedgerError> + Send + 'static,
 ) -> Result<T, Status> {
-    let value = read_boxed(BoxedRead::new(work)).await?;
+    let source = source.clone();
+    let value = read_boxed(BoxedRead::new(move || work(source))).await?;
     Ok(value.unbox())
 }
 
@@ -169,17 +180,40 @@ async fn read_boxed(work: BoxedRead) -> Result<BoxedValue, Status> {
     Ok(value)
 }
 
-fn random_seed() -> Result<Seed, Status> {
-    random()
-        .map(Seed::new)
-        .map_err(|error| no_randomness(&error))
+/// Locks a mutex, even if a thread has panicked while it held the lock.
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn no_randomness(error: &std::io::Error) -> Status {
-    refusal(
-        ErrorReason::NoRandomness,
-        format!("cannot get random bytes: {error}"),
-    )
+/// Searches for the last number in `after + 1..=last` that `is_early`; `after` if there is none.
+fn last_early(
+    mut after: u64,
+    last: u64,
+    is_early: impl Fn(u64) -> Result<bool, LedgerError>,
+) -> Result<u64, LedgerError> {
+    let mut late = last + 1;
+    while after + 1 < late {
+        let middle = after.midpoint(late);
+        if is_early(middle)? {
+            after = middle;
+        } else {
+            late = middle;
+        }
+    }
+    Ok(after)
+}
+
+fn random_seed() -> Result<Seed, Status> {
+    random_bytes().map(Seed::new)
+}
+
+fn random_bytes<const N: usize>() -> Result<[u8; N], Status> {
+    random().map_err(|error| {
+        refusal(
+            ErrorReason::NoRandomness,
+            format!("cannot get random bytes: {error}"),
+        )
+    })
 }
 
 #[cfg(test)]

@@ -22,8 +22,10 @@ use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     ListPart, LoanBatch, LoanReport, LoansReported, StoredLoan, Write, WriteMode,
 };
+use interlock_node::access::Caller;
+use interlock_node::config::Amount;
+use interlock_node::sentences;
 use interlock_node_transport::system::threads::run_batch;
-use interlock_record::Time;
 use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
@@ -31,20 +33,17 @@ use tonic::{Request as Call, Response, Status};
 
 pub(super) use self::caveats::diagnostic;
 pub(super) use self::parts::LoanParts;
-use interlock_node::access::Caller;
-use interlock_node::config::Amount;
-use interlock_node::sentences;
-
-use super::activities::ask_if_running;
-use super::borrower::{Names, Resolver, wipe_borrowers};
-use super::write::WritePreview;
-use super::{
-    ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, random_seed,
-    read_store,
-};
+use crate::activities::ask_if_running;
+use crate::borrower::{Names, Resolver, wipe_borrowers};
 use crate::diagnostics::{Gap, InvalidItem};
-use crate::requests::person::{self, Origin};
-use crate::responses;
+use crate::requests::invalid;
+use crate::requests::person::Origin;
+use crate::responses::{id_type_number, stored_time};
+use crate::write::WritePreview;
+use crate::{
+    ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, random_seed,
+    read_store, responses,
+};
 
 /// The most loans in one request.
 const MAX_LOANS: usize = 1_000;
@@ -106,7 +105,6 @@ struct BatchResult {
 /// The `Loans` service.
 #[derive(Clone)]
 pub(crate) struct LoansService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
@@ -124,8 +122,7 @@ impl Loans for LoansService {
         &self,
         call: Call<v1::ReportLoansRequest>,
     ) -> Reply<v1::ReportLoansResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let request = call.into_inner();
+        let (origin, request) = self.accept(call)?;
         let count = request.loans.len() + request.backfill.len();
         run_batch(
             count,
@@ -150,8 +147,7 @@ impl Loans for LoansService {
         let numbers = call.into_inner().loans;
         check_count("loans", numbers.len())?;
 
-        let this = self.clone();
-        let loans = read_store(move || {
+        let loans = read_store(self, move |this| {
             numbers
                 .into_iter()
                 .filter_map(|number| this.loan(number).transpose())
@@ -320,7 +316,7 @@ impl LoansService {
             effect,
             state,
         } = self.write.preview(Write::Loans(batch), mode).await?;
-        let after = self.with_store(self.store.with_changes(state.changes));
+        let after = self.with_changes(state.changes);
         let measures_hidden = !Caller::require()?.may_look_up();
         Ok(BatchResult {
             reported: self.outcome(result)?,
@@ -481,14 +477,12 @@ fn preview_mode(request: &v1::ReportLoansRequest) -> WriteMode {
 impl ReadContext {
     /// Reads this member's loan with this number. Blocks.
     pub(super) fn loan(&self, loan: String) -> Result<Option<v1::Loan>, LedgerError> {
-        let charters = self.charters.now();
-        let reader = self.evidence_reader(&charters);
         let Some(StoredLoan {
             row,
             identifier,
             flag,
             is_running,
-        }) = reader.loan(&loan)?
+        }) = self.stored_loan(&loan)?
         else {
             return Ok(None);
         };
@@ -498,7 +492,7 @@ impl ReadContext {
             standing: standing::convert(&self.loan_standing(&loan, &row)?),
             loan,
             subject: identifier.map_or_default(|it| it.current.0.to_vec()),
-            id_type: id_type.map_or_default(v1::IdType::from).into(),
+            id_type: id_type_number(id_type),
             running: is_running,
             absence: self.absence(&row)?,
             list: row
@@ -512,7 +506,6 @@ impl ReadContext {
 
     /// The fields of a loan that do not depend on its number or its borrower.
     pub(super) fn loan_of_row(&self, row: &LoanRow) -> v1::Loan {
-        let time = |micros| Time::from_micros(micros).map(timestamp);
         let retention = self.charters.now().limits_at(self.now()).retention;
         let history = row.history.iter().map(|it| loan_state(&it.state));
         let shown = row.shown();
@@ -520,11 +513,11 @@ impl ReadContext {
             history: history.collect(),
             flag_waits: row.has_waiting_flag(),
             status: shown.status,
-            as_of: time(shown.as_of),
+            as_of: stored_time(shown.as_of),
             days_overdue: shown.days_overdue,
             applied_measure: responses::measure_number(measure(shown.applied_measure)),
-            granted_at: row.grant.and_then(|grant| time(grant.granted_at)),
-            reported_at: time(row.reported_at),
+            granted_at: row.grant.and_then(|grant| stored_time(grant.granted_at)),
+            reported_at: stored_time(row.reported_at),
             expires_at: Some(timestamp(row.expires_at(retention))),
             ..Default::default()
         }
@@ -534,7 +527,7 @@ impl ReadContext {
 pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
     let amount = |amount: Option<u64>| amount.map_or_default(|it| Amount(it).to_string());
     v1::LoanState {
-        as_of: Time::from_micros(state.as_of).map(timestamp),
+        as_of: stored_time(state.as_of),
         status: state.status,
         days_overdue: state.days_overdue,
         balance: amount(state.balance),
@@ -544,12 +537,9 @@ pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
 }
 
 fn check_count(list: &str, count: usize) -> Result<(), Status> {
-    let mut violations = Violations::default();
     if !(1..=MAX_LOANS).contains(&count) {
-        violations.add(
-            list,
-            format!("expected 1 to {MAX_LOANS} loans, got {count}"),
-        );
+        let expected = format!("expected 1 to {MAX_LOANS} loans, got {count}");
+        return Err(invalid(list, expected));
     }
-    violations.finish(Some(()))
+    Ok(())
 }

@@ -5,7 +5,6 @@ mod list_flag_times;
 mod standby;
 mod watch_journal;
 
-use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,8 +15,7 @@ use interlock_node::peers::Links;
 use interlock_node::peers::admission::AccountView;
 use interlock_node::peers::withholding::lag_seconds;
 use interlock_node::readiness::absence::absence;
-use interlock_node::readiness::disk_space::DiskSpace;
-use interlock_node::readiness::disk_space::DiskWatch;
+use interlock_node::readiness::disk_space::{DiskSpace, DiskWatch};
 use interlock_node::sentences::{sentence, sentence_and_code};
 use interlock_node::writer::Report;
 use interlock_record::{FeedHead, FeedId, RecordId, Span, Time};
@@ -27,18 +25,17 @@ use interlock_types::loss::LossRow;
 use interlock_wire::v1::operator_server::Operator;
 use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
 use tokio::time::timeout;
-use tokio_stream::Stream;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
 use self::charters::{charter_rivals, charter_status};
-use super::write::AuditedChange;
-use super::{
-    Cursor, ProtectionMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store,
-    shutting_down,
-};
-use crate::requests;
+use crate::queries::journal_stream::Messages;
 use crate::requests::person;
-use crate::responses;
+use crate::responses::stored_time;
+use crate::write::AuditedChange;
+use crate::{
+    Cursor, ProtectionMonitor, Reply, WriteContext, deref_to_read_context, read_store, requests,
+    responses,
+};
 
 /// How long the leader has to report its status. It may itself wait a second for its writer.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -50,7 +47,6 @@ const NAMED_DISPUTED_LOANS: usize = 10;
 /// The `Operator` service.
 #[derive(Clone)]
 pub(crate) struct OperatorService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// The room on the disk that holds the store.
     pub disk: DiskWatch,
@@ -69,7 +65,7 @@ impl Operator for OperatorService {
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Reply<v1::GetStatusResponse> {
         Caller::require()?;
 
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         let charters = self.charters.now();
 
         let (not_signing, not_signing_diagnostic) =
@@ -156,7 +152,7 @@ impl Operator for OperatorService {
 
     async fn list_peers(&self, _: Request<v1::ListPeersRequest>) -> Reply<v1::ListPeersResponse> {
         Caller::require()?;
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         Ok(Response::new(v1::ListPeersResponse {
             peers: self.peers(&report, self.now()),
             refusals: refusals(self.links.refusals()),
@@ -171,8 +167,7 @@ impl Operator for OperatorService {
         let may_read_loans = person::origin(&call, self.country)?.has_role(v1::Role::Flag);
         let status = self.protection.arrears.reporting_status(self).await?;
 
-        let node = self.read.clone();
-        let disputed = read_store(move || node.disputed_loans()).await?;
+        let disputed = read_store(self, |node| node.disputed_loans()).await?;
         let named = if may_read_loans {
             NAMED_DISPUTED_LOANS
         } else {
@@ -191,7 +186,7 @@ impl Operator for OperatorService {
         _: Request<v1::GetProtectionRequest>,
     ) -> Reply<v1::GetProtectionResponse> {
         let caller = Caller::require()?;
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         let mut list = self.protection.list(self, &report).await?;
         if !caller.has_any(&[v1::Role::Operate]) {
             for condition in &mut list.conditions {
@@ -217,7 +212,7 @@ impl Operator for OperatorService {
         requests::free_text(self.country, "reason", &reason, &mut violations);
         violations.finish(Some(()))?;
 
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         let lost = report.loss.ok_or_else(|| {
             let why = "the store has lost nothing, or that was acknowledged before";
             refusal(ErrorReason::NoLoss, why)
@@ -248,12 +243,7 @@ impl Operator for OperatorService {
         call: Request<v1::ConfirmClockRequest>,
     ) -> Reply<v1::ConfirmClockResponse> {
         let origin = person::origin(&call, self.country)?;
-        let clock = self
-            .writer
-            .report()
-            .await
-            .map_err(|_| shutting_down())?
-            .clock;
+        let clock = self.report().await?.clock;
         let is_outvoted = matches!(clock.state, ClockState::Apart | ClockState::BehindRecords);
         if is_outvoted && let Some(problem) = clock.problem() {
             let why = sentence(&problem.diagnostic());
@@ -274,25 +264,23 @@ impl Operator for OperatorService {
         }))
     }
 
-    type WatchJournalStream =
-        Pin<Box<dyn Stream<Item = Result<v1::WatchJournalResponse, Status>> + Send>>;
+    type WatchJournalStream = Messages<v1::WatchJournalResponse>;
 
     async fn watch_journal(
         &self,
         call: Request<v1::WatchJournalRequest>,
     ) -> Reply<Self::WatchJournalStream> {
         let entries = watch_journal::watch_journal(self, call.into_inner()).await?;
-        Ok(Response::new(Box::pin(entries)))
+        Ok(Response::new(entries))
     }
 
-    type ListFlagTimesStream =
-        Pin<Box<dyn Stream<Item = Result<v1::ListFlagTimesResponse, Status>> + Send>>;
+    type ListFlagTimesStream = Messages<v1::ListFlagTimesResponse>;
 
     async fn list_flag_times(
         &self,
         _: Request<v1::ListFlagTimesRequest>,
     ) -> Reply<Self::ListFlagTimesStream> {
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         let charters = self.charters.now();
         let issuers = charters
             .newest()
@@ -309,20 +297,20 @@ impl Operator for OperatorService {
                     .map(head)
                     .collect(),
             });
-        Ok(Response::new(Box::pin(list_flag_times::list_flag_times(
+        Ok(Response::new(list_flag_times::list_flag_times(
             self,
             issuers.collect(),
-        ))))
+        )))
     }
 }
 
 pub(super) fn loss(row: &LossRow) -> v1::Loss {
     v1::Loss {
-        found_at: Time::from_micros(row.found_at).map(timestamp),
-        committed_at: row.committed_at.and_then(Time::from_micros).map(timestamp),
+        found_at: stored_time(row.found_at),
+        committed_at: row.committed_at.and_then(stored_time),
         entries: row.entries,
         records: row.records,
-        since: row.since.and_then(Time::from_micros).map(timestamp),
+        since: row.since.and_then(stored_time),
         kinds: row.kinds(),
         restored: row.restored,
         voided_records: row.voided_records,

@@ -16,32 +16,32 @@ mod watch_decisions;
 mod watch_people;
 mod watch_restrictions;
 
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::OnceLock;
 
 use interlock_engine::replica::Repeated;
+use interlock_node::access::Caller;
+use interlock_node::sentences;
 use interlock_node_transport::system::threads::run_batch;
 use interlock_record::Statement;
 use interlock_wire::v1::platform_server::Platform;
 use interlock_wire::{Diagnose as _, Violations, time, v1};
-use tokio_stream::Stream;
-use tonic::{Request as Call, Response, Status, Streaming};
+use tonic::codegen::BoxStream;
+use tonic::{Request as Call, Response, Streaming};
 
 pub(super) use self::borrower_part::remove_reporters;
-use interlock_node::access::Caller;
-use interlock_node::sentences;
-
 use self::lookup::answer_lookup;
 use self::own_flags::OwnFlags;
 use self::place_token::place;
 use self::stream_lookup::LookupAnswers;
-use super::borrower::{Names, Usage};
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
+pub(super) use self::watch_decisions::{applied_event, local_event};
+use crate::borrower::Names;
 use crate::publish::with_malformed;
+use crate::queries::journal_stream::Messages;
 use crate::queries::logged_lookups::log_explanation;
-use crate::requests;
-use crate::requests::person;
-use crate::requests::{Draft, FlagRules, FlagStatements};
+use crate::requests::{Draft, person};
+use crate::responses::saturated;
+use crate::{Reply, WriteContext, deref_to_read_context, read_store, requests};
 
 /// How many flags a listing has by default, and at most.
 const FLAGS_LISTED: requests::PageSize = (100, 1_000);
@@ -52,7 +52,6 @@ const FLAGS_EXPLAINED: requests::PageSize = (5_000, 5_000);
 /// The `Platform` service.
 #[derive(Clone)]
 pub(crate) struct PlatformService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// Whether this member's flags need the reference of a notice to the borrower.
     pub needs_notice: bool,
@@ -63,8 +62,7 @@ deref_to_read_context!(PlatformService);
 #[tonic::async_trait]
 impl Platform for PlatformService {
     async fn raise_flags(&self, call: Call<v1::RaiseFlagsRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let request = call.into_inner();
+        let (origin, request) = self.accept(call)?;
         run_batch(
             request.flags.len(),
             pin!(self.publish_flags(request, &origin)),
@@ -73,19 +71,17 @@ impl Platform for PlatformService {
     }
 
     async fn withdraw(&self, call: Call<v1::WithdrawRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let statement = requests::withdraw(&request)?;
-        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
+        let person = person::or_account(&request.by, &request.why, &origin)?;
         let key = std::mem::take(&mut request.idempotency_key);
         self.write
-            .publish(&origin, key, &request, vec![statement], person)
+            .publish(&origin, key, &request, statement, person)
             .await
     }
 
     async fn recall(&self, call: Call<v1::RecallRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let recall = requests::recall(&request, self.country)?;
         let person = Some(person::or_account(&request.by, &request.why, &origin)?);
         let key = std::mem::take(&mut request.idempotency_key);
@@ -108,12 +104,11 @@ impl Platform for PlatformService {
         }
         let mut response = self.write.respond(drafts, published, effect).await?;
         let restored = response.get_ref().statements.len().saturating_sub(recalls);
-        response.get_mut().restored = u32::try_from(restored).unwrap_or(u32::MAX);
+        response.get_mut().restored = saturated(restored);
         Ok(response)
     }
 
-    type PreviewRecallStream =
-        Pin<Box<dyn Stream<Item = Result<v1::PreviewRecallResponse, Status>> + Send>>;
+    type PreviewRecallStream = BoxStream<v1::PreviewRecallResponse>;
 
     async fn preview_recall(
         &self,
@@ -125,8 +120,7 @@ impl Platform for PlatformService {
     }
 
     async fn open_dispute(&self, call: Call<v1::OpenDisputeRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let resolver = self
             .resolver(Names::of(None, request.borrower.as_ref()))
             .await?;
@@ -152,27 +146,25 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::ResolveDisputeRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let statement = requests::resolve(&request)?;
-        let person = Some(person::or_account(&request.by, &request.why, &origin)?);
+        let person = person::or_account(&request.by, &request.why, &origin)?;
         let key = std::mem::take(&mut request.idempotency_key);
         let response = self
             .write
-            .publish(&origin, key, &request, vec![statement.clone()], person)
+            .publish(&origin, key, &request, statement.clone(), person)
             .await?;
         self.with_dispute_outcome(statement, Vec::new(), response)
             .await
     }
 
     async fn protect(&self, call: Call<v1::ProtectRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        self.set_protection(call.into_inner(), &origin).await
+        let (origin, request) = self.accept(call)?;
+        self.set_protection(request, &origin).await
     }
 
     async fn raise_cure(&self, call: Call<v1::RaiseCureRequest>) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
         let resolver = self.resolver(names).await?;
         let (statement, borrower) = requests::cure(&resolver, &mut request)?;
@@ -206,8 +198,7 @@ impl Platform for PlatformService {
         &self,
         call: Call<v1::ReportReceiptRequest>,
     ) -> Reply<v1::PublishResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let resolver = self
             .resolver(Names::of(request.subject.as_ref(), None))
             .await?;
@@ -236,10 +227,13 @@ impl Platform for PlatformService {
     async fn explain(&self, call: Call<v1::ExplainRequest>) -> Reply<v1::ExplainResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
-        let resolver = self.resolver(names).await?;
-        let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
+        let (resolver, borrower) = self
+            .resolve(
+                request.subject.as_mut(),
+                request.borrower.as_mut(),
+                &mut violations,
+            )
+            .await?;
         let (now, freshness) = self.freshness();
         let at = match &request.at {
             None => Some(now),
@@ -249,11 +243,13 @@ impl Platform for PlatformService {
         let after = place(&request.page_token, &mut violations);
         let asked = borrower.zip(at).zip(after);
         let ((borrower, at), after) = violations.finish(asked)?;
-        let this = self.clone();
         let texts = (request.purpose, request.consent);
         let logged = log_explanation(self, &resolver, texts, borrower.preferred().current)?;
         let counted = self.counted_person(&borrower).await;
-        let mut answer = read_store(move || this.explanation(&borrower, at, (after, size))).await?;
+        let mut answer = read_store(self, move |this| {
+            this.explanation(&borrower, at, (after, size))
+        })
+        .await?;
         counted.explain(&mut answer, request.at.map(|_| at));
         logged.answered(
             self.now(),
@@ -264,8 +260,7 @@ impl Platform for PlatformService {
         Ok(Response::new(answer))
     }
 
-    type StreamLookupStream =
-        Pin<Box<dyn Stream<Item = Result<v1::StreamLookupResponse, Status>> + Send>>;
+    type StreamLookupStream = BoxStream<v1::StreamLookupResponse>;
 
     async fn stream_lookup(
         &self,
@@ -283,24 +278,27 @@ impl Platform for PlatformService {
     async fn get_notice(&self, call: Call<v1::GetNoticeRequest>) -> Reply<v1::GetNoticeResponse> {
         let mut request = call.into_inner();
         let mut violations = Violations::default();
-        let names = Names::of(request.subject.as_ref(), request.borrower.as_ref());
-        let resolver = self.resolver(names).await?;
-        let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
+        let (resolver, borrower) = self
+            .resolve(
+                request.subject.as_mut(),
+                request.borrower.as_mut(),
+                &mut violations,
+            )
+            .await?;
         let language = violations.check("language", notice::language(&request.language));
         let at = match &request.at {
             None => Some(self.now()),
             Some(at) => violations.check("at", time(at)),
         };
-        let asked = violations.finish(borrower.zip(at).zip(language));
-        let ((borrower, at), language) = asked?;
-        let this = self.clone();
+        let ((borrower, at), language) = violations.finish(borrower.zip(at).zip(language))?;
         let texts = (request.purpose, request.consent);
         let logged = log_explanation(self, &resolver, texts, borrower.preferred().current)?;
         let counted = self.counted_person(&borrower).await;
         let past = request.at.map(|_| at);
-        let answer =
-            read_store(move || this.notice(&borrower, (&counted, past), at, language)).await?;
+        let answer = read_store(self, move |this| {
+            this.notice(&borrower, (&counted, past), at, language)
+        })
+        .await?;
         let result =
             |it: &v1::BorrowerPart| it.reported_measure.map_or(it.measure, |own| own.measure);
         logged.answered(self.now(), answer.borrower.iter().map(result));
@@ -312,31 +310,22 @@ impl Platform for PlatformService {
         let mut violations = Violations::default();
         let borrower = match request.subject.as_mut() {
             None => None,
-            subject => {
-                self.resolve((subject, None), Usage::Read, &mut violations)
-                    .await?
-            }
+            subject => self.resolve(subject, None, &mut violations).await?.1,
         };
         let limit = requests::page_limit(request.limit, FLAGS_LISTED, &mut violations);
         let before = place(&request.page_token, &mut violations);
         let before = violations.finish(before)?;
 
-        let v1::ListFlagsRequest {
-            live_only,
-            all_feeds,
-            ..
-        } = request;
         let asked = OwnFlags {
             borrower,
-            live_only,
+            live_only: request.live_only,
             case: None,
-            all_feeds,
+            all_feeds: request.all_feeds,
             limit,
             before,
         };
-        let this = self.clone();
         Ok(Response::new(
-            read_store(move || this.own_flags(&asked)).await?,
+            read_store(self, move |this| this.own_flags(&asked)).await?,
         ))
     }
 
@@ -346,7 +335,7 @@ impl Platform for PlatformService {
         let filtered_by_borrower = request.borrower.is_some();
         let borrower = match (request.subject.as_mut(), request.borrower.as_mut()) {
             (None, None) => None,
-            fields => self.resolve(fields, Usage::Read, &mut violations).await?,
+            (subject, borrower) => self.resolve(subject, borrower, &mut violations).await?.1,
         };
 
         let ids = requests::statement_ids(&request.statements, &mut violations);
@@ -363,8 +352,7 @@ impl Platform for PlatformService {
         let before = place(&request.page_token, &mut violations);
         let (before, ids) = violations.finish(before.zip(ids))?;
 
-        let this = self.clone();
-        let found = read_store(move || {
+        let found = read_store(self, move |this| {
             if !is_search {
                 let flags = this.flags_by_id(&ids)?;
                 return Ok(v1::GetFlagsResponse {
@@ -381,22 +369,17 @@ impl Platform for PlatformService {
                 limit,
                 before,
             };
-            let v1::ListFlagsResponse {
-                flags,
-                next_page_token,
-                ..
-            } = this.own_flags(&asked)?;
+            let listed = this.own_flags(&asked)?;
             Ok(v1::GetFlagsResponse {
-                flags,
-                next_page_token,
+                flags: listed.flags,
+                next_page_token: listed.next_page_token,
                 filtered_by_borrower,
             })
         });
         Ok(Response::new(found.await?))
     }
 
-    type WatchDecisionsStream =
-        Pin<Box<dyn Stream<Item = Result<v1::WatchDecisionsResponse, Status>> + Send>>;
+    type WatchDecisionsStream = Messages<v1::WatchDecisionsResponse>;
 
     async fn watch_decisions(
         &self,
@@ -408,12 +391,13 @@ impl Platform for PlatformService {
             .await?;
         let mut subjects = resolver.subjects(&mut request.subjects)?;
         if request.customers && !subjects.is_empty() {
-            let this = self.clone();
-            subjects = read_store(move || subjects.into_iter().map(|it| this.expand(it)).collect())
-                .await?;
+            subjects = read_store(self, move |this| {
+                subjects.into_iter().map(|it| this.expand(it)).collect()
+            })
+            .await?;
         }
         let events = watch_decisions::watch_decisions(self, &request, subjects).await?;
-        Ok(Response::new(Box::pin(events)))
+        Ok(Response::new(events))
     }
 }
 
@@ -423,27 +407,9 @@ impl PlatformService {
         mut request: v1::RaiseFlagsRequest,
         origin: &person::Origin,
     ) -> Reply<v1::PublishResponse> {
-        let subjects = request
-            .flags
-            .iter()
-            .filter_map(|draft| draft.subject.as_ref());
-        let names = Names::default().subjects(subjects);
-        let resolver = self.resolver(names).await?;
-
-        let latest = resolver
-            .now
-            .plus(self.charters.now().newest().limits.max_clock_skew);
-        let rules = FlagRules {
-            latest,
-            needs_notice: self.needs_notice,
-        };
-        let flags = requests::flags(&resolver, &mut request, rules)?;
+        let (resolver, flags) = self.read_flags(&mut request, self.needs_notice).await?;
         resolver.check_audited(origin, &[])?;
 
-        let FlagStatements {
-            statements,
-            malformed,
-        } = flags;
         // Stored digests do not tell an explicit NONE from an absent measure.
         for flag in &mut request.flags {
             flag.applied_measure
@@ -453,8 +419,13 @@ impl PlatformService {
         let request = resolver.idempotency(origin.method.name(), key, &request);
         let answer = self
             .write
-            .publish_drafts(&origin.without(&malformed), request, statements, None)
+            .publish_drafts(
+                &origin.without(&flags.malformed),
+                request,
+                flags.statements,
+                None,
+            )
             .await?;
-        Ok(answer.map(|answer| with_malformed(answer, malformed)))
+        Ok(answer.map(|answer| with_malformed(answer, flags.malformed)))
     }
 }

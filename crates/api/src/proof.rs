@@ -1,7 +1,6 @@
 //! The service for proofs of decisions: bundles for auditors, and a replay of the log.
 
 use std::iter::once;
-use std::pin::Pin;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::proof::{DecisionSelector, ExportError, export, verify};
@@ -15,16 +14,14 @@ use interlock_types::proof::Difference;
 use interlock_wire::v1::proof_server::Proof;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tokio::sync::Semaphore;
-use tokio_stream::Stream;
 use tokio_util::sync::CancellationToken;
+use tonic::codegen::BoxStream;
 use tonic::{Request as Call, Response, Status};
 
-use super::borrower::{Borrower, Names, Timing, Usage};
-use super::write::{AuditEntry, Disclosure};
-use super::{
-    ReadContext, Reply, WriteContext, deref_to_read_context, read_store, read_store_in, turn,
-};
+use crate::borrower::Borrower;
 use crate::requests::person;
+use crate::write::{AuditEntry, Disclosure};
+use crate::{Reply, WriteContext, deref_to_read_context, read_store, read_store_in, turn};
 
 /// How much of a file goes into one message.
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -36,7 +33,6 @@ static REPLAYS: Semaphore = Semaphore::const_new(1);
 /// The `Proof` service.
 #[derive(Clone)]
 pub(crate) struct ProofService {
-    pub read: ReadContext,
     pub write: WriteContext,
 }
 
@@ -44,30 +40,27 @@ deref_to_read_context!(ProofService);
 
 #[tonic::async_trait]
 impl Proof for ProofService {
-    type ExportDecisionStream =
-        Pin<Box<dyn Stream<Item = Result<v1::ExportDecisionResponse, Status>> + Send>>;
+    type ExportDecisionStream = BoxStream<v1::ExportDecisionResponse>;
 
     async fn export_decision(
         &self,
         call: Call<v1::ExportDecisionRequest>,
     ) -> Reply<Self::ExportDecisionStream> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         if request.names_lenders && !origin.has_role(v1::Role::Disclose) {
             let why = "a proof that names lenders needs a token with the role disclose";
             return Err(refusal(ErrorReason::MissingRole, why));
         }
 
         let person = person::or_account(&request.by, &request.why, &origin)?;
-        let resolver = self
-            .resolver(Names::of(
-                request.subject.as_ref(),
-                request.borrower.as_ref(),
-            ))
-            .await?;
         let mut violations = Violations::default();
-        let fields = (request.subject.as_mut(), request.borrower.as_mut());
-        let borrower = resolver.either("", fields, Usage::Read, &mut violations);
+        let (resolver, borrower) = self
+            .resolve(
+                request.subject.as_mut(),
+                request.borrower.as_mut(),
+                &mut violations,
+            )
+            .await?;
         let borrower = violations.finish(borrower)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
 
@@ -80,14 +73,14 @@ impl Proof for ProofService {
         };
         resolver.check_lookup_texts(&texts, required)?;
 
-        let this = self.clone();
-        let (subject, apply) =
-            read_store(move || this.tag_to_prove(&borrower, request.event)).await?;
+        let (subject, apply) = read_store(self, move |this| {
+            this.tag_to_prove(&borrower, request.event)
+        })
+        .await?;
         let logged = self
             .lookup_log
             .begin(&Caller::require()?, texts, once(Some(subject)))?;
-        let this = self.clone();
-        let made = read_store(move || {
+        let made = read_store(self, move |this| {
             match this
                 .bundle(subject, request.event)
                 .and_then(|file| Ok((this.names_lenders(&file)?, file)))
@@ -161,7 +154,7 @@ impl Proof for ProofService {
 fn difference(difference: &Difference) -> v1::Difference {
     let subject = difference
         .subject()
-        .map_or_else(Vec::new, |subject| subject.0.to_vec());
+        .map_or_default(|subject| subject.0.to_vec());
     let (detail, detail_diagnostic) = sentence_and_code(Some(difference));
     v1::Difference {
         subject,
@@ -181,7 +174,7 @@ impl ProofService {
         let entry = journal_row(&self.store, event)?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));
         let evidence = self.evidence(&profile)?;
-        let person = self.decide(borrower, &profile, Timing::InForce, self.now());
+        let person = self.decide(borrower, &profile, self.now());
         let (deciding, decision) = self.result(&person, &evidence)?;
         Ok((
             of_entry

@@ -14,35 +14,27 @@ use interlock_wire::{Diagnose as _, timestamp, v1};
 use prost::Message;
 use tonic::{Response, Status};
 
-use super::diagnostics::InvalidItem;
-use super::requests::Draft;
-use super::{requests, responses};
+use crate::diagnostics::InvalidItem;
+use crate::requests::Draft;
 use crate::requests::person::Origin;
 use crate::responses::outcomes::draft_outcomes;
+use crate::responses::{id_bytes, saturated};
 use crate::write::Submission;
-use crate::{ReadContext, Reply, WriteContext, random_seed, shutting_down};
+use crate::{ReadContext, Reply, WriteContext, random_seed, requests, responses};
 
 impl WriteContext {
-    /// Publishes statements through the writer, once for each idempotency key.
-    pub(crate) async fn publish<M: Message>(
+    /// Publishes a statement through the writer, once for each idempotency key.
+    pub(crate) async fn publish(
         &self,
         origin: &Origin,
         key: String,
-        request: &M,
-        statements: Vec<Statement>,
-        person: Option<Actor>,
+        request: &impl Message,
+        statement: Statement,
+        person: Actor,
     ) -> Reply<v1::PublishResponse> {
-        let statements = statements.into_iter().enumerate();
-        let drafts = statements
-            .map(|(index, it)| Draft::new(index, it, Vec::new()))
-            .collect();
-        self.publish_drafts(
-            origin,
-            requests::idempotency(&self.peppers, origin.method.name(), key, request),
-            drafts,
-            person,
-        )
-        .await
+        let key = requests::idempotency(&self.peppers, origin.method.name(), key, request);
+        let drafts = vec![Draft::new(0, statement, Vec::new())];
+        self.publish_drafts(origin, key, drafts, Some(person)).await
     }
 
     /// The same for statements about borrowers.
@@ -112,27 +104,13 @@ impl WriteContext {
         statements: &[Draft],
     ) -> Result<Write, Status> {
         let mut seed = random_seed()?;
-        let drafted = |Draft {
-                           index,
-                           statement,
-                           terms,
-                           notice,
-                           borrower,
-                       }: &Draft| {
-            let place = u32::try_from(*index).unwrap_or(u32::MAX);
-            let salt = self.salts.salt(request, place, &mut seed);
-            let notice = notice.clone();
-            let borrower = borrower.clone();
-            let terms = *terms;
-            let seed = Some(seed.split());
-            SaltedDraft {
-                salt,
-                statement: statement.clone(),
-                terms,
-                notice,
-                borrower,
-                seed,
-            }
+        let drafted = |draft: &Draft| SaltedDraft {
+            salt: self.salts.salt(request, saturated(draft.index), &mut seed),
+            statement: draft.statement.clone(),
+            terms: draft.terms,
+            notice: draft.notice.clone(),
+            borrower: draft.borrower.clone(),
+            seed: Some(seed.split()),
         };
 
         Ok(Write::Statements {
@@ -205,11 +183,7 @@ impl ReadContext {
             && accepted.all(|it| *it == StatementOutcome::InEffect);
         Ok(Response::new(v1::PublishResponse {
             statements: if published.outcomes.is_empty() {
-                published
-                    .statements
-                    .iter()
-                    .map(|id| id.0.to_vec())
-                    .collect()
+                id_bytes(&published.statements)
             } else {
                 named.collect()
             },
@@ -227,7 +201,7 @@ impl ReadContext {
 
     /// How much of its quota this node's feed has used.
     pub(crate) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
-        let report = self.writer.report().await.map_err(|_| shutting_down())?;
+        let report = self.report().await?;
         Ok(report.quota.map(responses::quota_use))
     }
 }

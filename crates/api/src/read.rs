@@ -5,10 +5,10 @@ pub(crate) mod cached;
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::rows::StoredRow;
-use interlock_engine::ledger::{Ledger as _, LedgerError};
-use interlock_engine::local::LocalSettings;
-use interlock_engine::replica::EvidenceReader;
+use interlock_engine::ledger::rows::{LocalRow, StoredRow};
+use interlock_engine::ledger::{Changes, LedgerError, row};
+use interlock_engine::local::{IdentifierTags, LocalSettings};
+use interlock_engine::replica::{EvidenceReader, StoredLoan, SubjectEvidence, subject_evidence};
 use interlock_node::CharterWatch;
 use interlock_node::checks::CheckLog;
 use interlock_node::config::sandbox::Sandbox;
@@ -31,11 +31,10 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tonic::Status;
 
-use super::borrower::FirstRecord;
-use super::decode_row;
+use crate::borrower::FirstRecord;
 use crate::queries::journal_stream::RecentPages;
-use crate::responses;
 use crate::responses::OwnViews;
+use crate::{responses, shutting_down};
 
 /// How far the time of an answer may be ahead of the leader's last step, if the brake is on.
 const MAX_UNBRAKED: Span = Span::from_secs(1);
@@ -113,14 +112,14 @@ impl std::ops::Deref for ReadContext {
     }
 }
 
-/// Lets a struct use the [`ReadContext`] in its field `read` as its own.
+/// Lets a service use the [`ReadContext`] in its field `write` as its own.
 macro_rules! deref_to_read_context {
     ($type:ty) => {
         impl std::ops::Deref for $type {
             type Target = $crate::ReadContext;
 
             fn deref(&self) -> &Self::Target {
-                &self.read
+                &self.write
             }
         }
     };
@@ -128,8 +127,9 @@ macro_rules! deref_to_read_context {
 pub(crate) use deref_to_read_context;
 
 impl ReadContext {
-    /// The same context, reading from another view of the store.
-    pub(super) fn with_store(&self, store: Store) -> Self {
+    /// The same context, reading the store with the changes of a preview on top.
+    pub(super) fn with_changes(&self, changes: Changes) -> Self {
+        let store = self.store.with_changes(changes);
         let counter = CounterState {
             store: store.clone(),
             ..CounterState::clone(&self.counter_context)
@@ -202,7 +202,41 @@ impl ReadContext {
 
     /// A subject's row in the column of `R`.
     pub(super) fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>, LedgerError> {
-        let bytes = self.store.get(R::COLUMN, subject.as_bytes())?;
-        bytes.map(|bytes| decode_row::<R>(&bytes)).transpose()
+        row(&self.store, subject.as_bytes())
+    }
+
+    /// What only this member knows about a subject. Blocks.
+    pub(super) fn local_row(&self, subject: SubjectTag) -> Result<LocalRow, LedgerError> {
+        Ok(self.row(subject)?.unwrap_or_default())
+    }
+
+    /// The evidence on a subject, under the current charters. Blocks.
+    pub(super) fn evidence_on(&self, subject: SubjectTag) -> Result<SubjectEvidence, LedgerError> {
+        subject_evidence(&self.store, &self.charters.now(), subject)
+    }
+
+    /// This member's loan with this number. Blocks.
+    pub(super) fn stored_loan(&self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
+        self.evidence_reader(&self.charters.now()).loan(number)
+    }
+
+    /// The identifiers of that loan's borrower; empty if there is no such loan. Blocks.
+    pub(super) fn loan_identifiers(
+        &self,
+        number: &str,
+    ) -> Result<Vec<IdentifierTags>, LedgerError> {
+        Ok(self
+            .stored_loan(number)?
+            .map_or_default(|it| it.identifiers()))
+    }
+
+    /// See [`WriterView::report`].
+    pub(super) async fn report(&self) -> Result<Arc<Report>, Status> {
+        self.writer.report().await.map_err(|_| shutting_down())
+    }
+
+    /// The number of the journal's last entry.
+    pub(super) fn journal_end(&self) -> u64 {
+        *self.writer.watch_journal().borrow()
     }
 }

@@ -13,10 +13,9 @@ use interlock_record::{Statement, SubjectTag};
 use tonic::Status;
 
 pub(crate) use self::fields::{
-    PageSize, event_time, free_text, measure, non_empty, optional_time, page_limit,
-    reference_format, statement_ids,
+    PageSize, checked, event_time, free_text, invalid, measure, non_empty, optional_time,
+    page_limit, reference_format, statement_ids,
 };
-pub(crate) use self::flags::{FlagRules, FlagStatements, flags};
 pub(crate) use self::idempotency::{digest_of_bytes, idempotency, idempotency_key};
 pub(crate) use self::statements::{
     cure, cure_terms, dispute, erase, recall, receipt, release, resolve, withdraw,

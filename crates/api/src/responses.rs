@@ -2,6 +2,7 @@
 
 pub(crate) mod effect;
 pub(crate) mod outcomes;
+mod values;
 
 use std::sync::{Arc, LazyLock, PoisonError, RwLock};
 use std::time::Duration;
@@ -10,7 +11,7 @@ use interlock_engine::ledger::rows::{
     ActRow, DecisionRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
 use interlock_engine::local::{
-    ActKind, ActionError, Applied, AppliedReason, ApplyInputs, LocalSettings, Mode,
+    ActionError, Applied, AppliedReason, ApplyInputs, LocalSettings, Mode,
 };
 use interlock_engine::replica::{
     ClockState, ClockStatus, EndCause, Ending, PublishRefused, QuotaUse, SubjectEvidence,
@@ -27,8 +28,12 @@ use interlock_wire::{
 };
 use tonic::Status;
 
-use super::diagnostics::{NotCounted, SubjectError, case_required};
+pub(crate) use self::values::{
+    id_bytes, id_type_number, instant, measure_change, measure_changes, person_or_account,
+    saturated, start_of_day, stored_time, tag_identifier, tag_subject,
+};
 use crate::borrower::Timing;
+use crate::diagnostics::{NotCounted, SubjectError, case_required};
 
 /// How much a decision says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,10 +91,7 @@ pub(crate) fn clock_status(clock: &ClockStatus) -> v1::ClockStatus {
         ahead_micros: clock.ahead,
         problem,
         problem_diagnostic,
-        unconfirmed_since: clock
-            .jump
-            .and_then(|jump| Time::from_micros(jump.trusted))
-            .map(timestamp),
+        unconfirmed_since: clock.jump.and_then(|jump| stored_time(jump.trusted)),
     }
 }
 
@@ -299,28 +301,22 @@ fn decision(scope: &ScopeRow, at: Time) -> v1::Decision {
     v1::Decision {
         announced: measure_number(scope.announced(at)),
         effective: measure_number(scope.in_force(at)),
-        since: latest
-            .and_then(|step| Time::from_micros(step.at))
-            .map(timestamp),
+        since: latest.and_then(|step| stored_time(step.at)),
         until: scope.until(at).map(timestamp),
         effective_until: scope.effective_until(at).map(timestamp),
         because: latest.map_or_default(|step| step.because.clone()),
-        activities: latest.map_or(0, count_of_activities),
+        activities: latest.map_or(0, |step| saturated(step.activities.len())),
     }
 }
 
 pub(crate) fn transition(step: &TransitionRow) -> v1::Transition {
     v1::Transition {
-        at: Time::from_micros(step.at).map(timestamp),
+        at: stored_time(step.at),
         from: measure_number(measure(step.from)),
         to: measure_number(measure(step.to)),
         because: step.because.clone(),
-        activities: count_of_activities(step),
+        activities: saturated(step.activities.len()),
     }
-}
-
-fn count_of_activities(step: &TransitionRow) -> u32 {
-    u32::try_from(step.activities.len()).unwrap_or(u32::MAX)
 }
 
 /// The account of every flag on a subject, in the order of the statements.
@@ -334,11 +330,10 @@ pub(crate) fn flag_accounts(
     known
         .statements
         .iter()
-        .filter_map(|placed| match &placed.statement {
-            Statement::Flag(flag) => Some((placed, flag)),
-            _ => None,
-        })
-        .filter_map(|(placed, flag)| {
+        .filter_map(|placed| {
+            let Statement::Flag(flag) = &placed.statement else {
+                return None;
+            };
             let (account, scored) = accounts.next()?;
             Some(v1::FlagAccount {
                 statement: placed.id.0.to_vec(),
@@ -354,9 +349,9 @@ pub(crate) fn flag_accounts(
                 expires_at: flag.expires_at.map(timestamp),
                 standing: standing(account.standing).into(),
                 base: account.factors.base,
-                trust: percent(account.factors.trust),
-                decay: percent(account.factors.decay),
-                cured: percent(account.factors.cured),
+                trust: saturated(account.factors.trust),
+                decay: saturated(account.factors.decay),
+                cured: saturated(account.factors.cured),
                 cured_at: cured_at(policy, &known.evidence.cures, scored, at).map(timestamp),
                 points: account.points,
                 supports: measure_number(account.supports),
@@ -367,10 +362,6 @@ pub(crate) fn flag_accounts(
             })
         })
         .collect()
-}
-
-fn percent(value: u64) -> u32 {
-    u32::try_from(value).unwrap_or(u32::MAX)
 }
 
 fn standing(standing: FlagStatus) -> v1::Standing {
@@ -408,19 +399,16 @@ pub(crate) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
 
 /// The manual actions that are stored for a subject.
 pub(crate) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart {
-    let one = |kind: ActKind, row: Option<&ActRow>| {
-        row.filter(|row| !row.ended).map(|row| local_act(kind, row))
-    };
-    let acts = one(ActKind::Override, local.overriding.as_ref())
-        .into_iter()
-        .chain(one(ActKind::Exemption, local.exemption.as_ref()))
-        .chain(
-            local
-                .confirmations
-                .iter()
-                .filter_map(|row| one(ActKind::Confirmation, Some(row))),
-        )
-        .chain(one(ActKind::Refusal, local.refusal.as_ref()));
+    let stored = [
+        (v1::ActKind::Override, local.overriding.as_slice()),
+        (v1::ActKind::Exemption, local.exemption.as_slice()),
+        (v1::ActKind::Confirmation, local.confirmations.as_slice()),
+        (v1::ActKind::Refusal, local.refusal.as_slice()),
+    ];
+    let acts = stored.into_iter().flat_map(|(kind, rows)| {
+        let running = rows.iter().filter(|row| !row.ended);
+        running.map(move |row| local_act(kind, row))
+    });
     v1::LocalPart {
         subject: subject.0.to_vec(),
         acts: acts.collect(),
@@ -432,17 +420,11 @@ pub(crate) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart
     }
 }
 
-fn local_act(kind: ActKind, row: &ActRow) -> v1::LocalAct {
-    let kind = match kind {
-        ActKind::Exemption => v1::ActKind::Exemption,
-        ActKind::Override => v1::ActKind::Override,
-        ActKind::Confirmation => v1::ActKind::Confirmation,
-        ActKind::Refusal => v1::ActKind::Refusal,
-    };
+fn local_act(kind: v1::ActKind, row: &ActRow) -> v1::LocalAct {
     v1::LocalAct {
         kind: kind.into(),
         measure: measure_number(row.measure()),
-        at: Time::from_micros(row.at).map(timestamp),
+        at: stored_time(row.at),
         until: row.ends_at().map(timestamp),
         by: row.by.clone(),
         why: row.why.clone(),
@@ -477,8 +459,10 @@ pub(crate) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
             let message = format!("{refused}: {}", sentence(&why.diagnostic()));
             return refusal(ErrorReason::NotSigning, message);
         }
-        PublishRefused::SeveralCases(cases) => return invalid("case_ref", &case_required(cases)),
-        PublishRefused::Flags(why) => return invalid("flags", &NotCounted::Refused(*why)),
+        PublishRefused::SeveralCases(cases) => {
+            return invalid_coded("case_ref", &case_required(cases));
+        }
+        PublishRefused::Flags(why) => return invalid_coded("flags", &NotCounted::Refused(*why)),
         PublishRefused::OverQuota { room_at: None } => ErrorReason::OverQuota,
         PublishRefused::Statement { .. } => ErrorReason::BadStatement,
         PublishRefused::ObservedLater { .. } => ErrorReason::ObservedInFuture,
@@ -497,7 +481,7 @@ pub(crate) fn publish_refused(refused: &PublishRefused, now: Time) -> Status {
     refusal(reason, refused)
 }
 
-fn invalid(field: &str, problem: &impl Diagnose) -> Status {
+fn invalid_coded(field: &str, problem: &impl Diagnose) -> Status {
     let mut violations = Violations::default();
     violations.add_coded(field, problem);
     violations.into_status()

@@ -8,36 +8,32 @@ mod open_disputes;
 pub(super) mod pages;
 mod queue;
 
-use std::pin::Pin;
-
 use interlock_engine::ledger::rows::{LocalRow, SealedRow, StoredRow};
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key,
+    CUSTOMERS, Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key, row,
 };
 use interlock_engine::replica::{BrakeAnswered, Repeated, Write};
-use interlock_record::Time;
 use interlock_types::audit::{AuditHead, AuditHeadRow, AuditRow};
 use interlock_wire::v1::review_server::Review;
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{Violations, v1};
 use prost::Message;
-use tokio_stream::Stream;
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response};
 
 pub(crate) use self::evaluated::EvaluatedDisputes;
-use super::borrower::{Borrower, Names, Timing};
-use super::{ReadContext, Reply, WriteContext, decode_row, deref_to_read_context, read_store};
-use crate::requests;
+use crate::borrower::{Borrower, Names};
+use crate::queries::journal_stream::Messages;
 use crate::requests::person;
-use crate::responses;
+use crate::responses::stored_time;
 use crate::write::Submission;
+use crate::{
+    ReadContext, Reply, WriteContext, deref_to_read_context, read_store, requests, responses,
+    warning,
+};
 use pages::{ANY_PAGE, MAX_SCANNED, acts_page, page};
-
-use crate::warning;
 
 /// The `Review` service.
 #[derive(Clone)]
 pub(crate) struct ReviewService {
-    pub read: ReadContext,
     pub write: WriteContext,
 }
 
@@ -72,11 +68,10 @@ impl Review for ReviewService {
     async fn list_local(&self, call: Call<v1::ListLocalRequest>) -> Reply<v1::ListLocalResponse> {
         let mut request = call.into_inner();
         let (limit, page) = page(request.limit, &request.page, ANY_PAGE)?;
-        let this = self.clone();
         let filtered_by_borrower = request.borrower.is_some();
         if request.subject.is_empty() && !filtered_by_borrower {
             return Ok(Response::new(
-                read_store(move || this.local_acts(limit, &page)).await?,
+                read_store(self, move |this| this.local_acts(limit, &page)).await?,
             ));
         }
         let mut violations = Violations::default();
@@ -86,7 +81,7 @@ impl Review for ReviewService {
         let borrower =
             resolver.tag_or_borrower(&request.subject, request.borrower.as_mut(), &mut violations);
         let borrower = violations.finish(borrower)?;
-        let subjects = read_store(move || this.local_of(&borrower))
+        let subjects = read_store(self, move |this| this.local_of(&borrower))
             .await?
             .into_iter()
             .collect();
@@ -111,8 +106,7 @@ impl Review for ReviewService {
     async fn list_audit(&self, call: Call<v1::ListAuditRequest>) -> Reply<v1::ListAuditResponse> {
         let request = call.into_inner();
         let (limit, _) = page(request.limit, "", ANY_PAGE)?;
-        let this = self.clone();
-        let listed = read_store(move || this.audit(request.from.max(1), limit)).await?;
+        let listed = read_store(self, move |this| this.audit(request.from.max(1), limit)).await?;
         Ok(Response::new(listed))
     }
 
@@ -120,8 +114,7 @@ impl Review for ReviewService {
         &self,
         call: Call<v1::AnswerBrakeRequest>,
     ) -> Reply<v1::AnswerBrakeResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let mut violations = Violations::default();
         requests::idempotency_key(&request.idempotency_key, &mut violations);
         let person = person::required(&request.by, &request.why, &origin, &mut violations);
@@ -144,16 +137,13 @@ impl Review for ReviewService {
         }))
     }
 
-    type ListLookupsStream =
-        Pin<Box<dyn Stream<Item = Result<v1::ListLookupsResponse, Status>> + Send>>;
+    type ListLookupsStream = Messages<v1::ListLookupsResponse>;
 
     async fn list_lookups(
         &self,
         call: Call<v1::ListLookupsRequest>,
     ) -> Reply<Self::ListLookupsStream> {
-        Ok(Response::new(Box::pin(
-            self.logged_lookups(call.into_inner()).await?,
-        )))
+        Ok(Response::new(self.logged_lookups(call.into_inner()).await?))
     }
 }
 
@@ -161,9 +151,7 @@ impl ReviewService {
     /// The manual actions that apply to a person, if there are any.
     fn local_of(&self, borrower: &Borrower) -> Result<Option<v1::LocalPart>, LedgerError> {
         let profile = self.profile(borrower)?;
-        let acts = self
-            .decide(borrower, &profile, Timing::InForce, self.now())
-            .actions();
+        let acts = self.decide(borrower, &profile, self.now()).actions();
         if acts.is_empty() {
             return Ok(None);
         }
@@ -188,12 +176,8 @@ impl ReviewService {
 
     fn audit(&self, from: u64, limit: usize) -> Result<v1::ListAuditResponse, LedgerError> {
         let head = self.audit_head()?;
-        let rows = self
-            .store
-            .range_from(Column::Audit, &number_key(from), limit)?;
-        let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
         Ok(v1::ListAuditResponse {
-            entries: entries.collect(),
+            entries: self.audit_entries(from, limit)?,
             head_number: head.number,
             head_hash: head.hash.0.to_vec(),
         })
@@ -203,11 +187,21 @@ impl ReviewService {
 impl ReadContext {
     /// The last entry of the audit log. Blocks.
     pub(super) fn audit_head(&self) -> Result<AuditHead, LedgerError> {
-        let head = self.store.get(Column::Meta, MetaKey::AuditHead.bytes())?;
-        let head = head
-            .map(|bytes| decode_row::<AuditHeadRow>(&bytes))
-            .transpose()?;
+        let head = row::<AuditHeadRow>(&self.store, MetaKey::AuditHead.bytes())?;
         Ok(AuditHead::of_row(head.as_ref()))
+    }
+
+    /// At most `limit` entries of the audit log, from the number `from` on. Blocks.
+    pub(super) fn audit_entries(
+        &self,
+        from: u64,
+        limit: usize,
+    ) -> Result<Vec<v1::AuditEntry>, LedgerError> {
+        let rows = self
+            .store
+            .range_from(Column::Audit, &number_key(from), limit)?;
+        let entries = rows.iter().map(|(key, value)| audit_entry(key, value));
+        Ok(entries.collect())
     }
 }
 
@@ -220,16 +214,20 @@ pub fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
     };
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();
     let facts = row.facts();
-    let time = |micros| Time::from_micros(micros).map(timestamp);
-    let at = if row.number > 0 { time(row.at) } else { None };
+
+    let at = if row.number > 0 {
+        stored_time(row.at)
+    } else {
+        None
+    };
 
     v1::AuditEntry {
         person: row.person.unwrap_or_default(),
         measure: facts
             .measure
             .map(|it| responses::measure_number(interlock_engine::ledger::rows::measure(it))),
-        until: facts.until.and_then(time),
-        ended_at: facts.ended_at.and_then(time),
+        until: facts.until.and_then(stored_time),
+        ended_at: facts.ended_at.and_then(stored_time),
         approval: facts.approval.unwrap_or_default(),
         statement: facts.statement,
         import_id: facts.import.unwrap_or_default(),

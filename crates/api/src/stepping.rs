@@ -9,27 +9,24 @@ use interlock_record::{FeedId, FeedNumber, Time};
 use interlock_wire::v1::stepping_server::Stepping;
 use interlock_wire::{Violations, time, v1};
 use tokio::sync::Mutex;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::shutting_down;
+use crate::{Reply, shutting_down};
 
 /// The most records for which a step waits.
 const MAX_AWAITED: usize = 1_024;
 
 /// Steps the clock, one call after another.
 pub(crate) struct SteppingService {
-    clock: Mutex<SteppedClock>,
-    writer: WriterView,
+    pub clock: Mutex<SteppedClock>,
+    pub writer: WriterView,
     /// Whether other nodes take their time from this one's commits.
-    has_standbys: bool,
+    pub has_standbys: bool,
 }
 
 #[tonic::async_trait]
 impl Stepping for SteppingService {
-    async fn step(
-        &self,
-        call: Request<v1::StepRequest>,
-    ) -> Result<Response<v1::StepResponse>, Status> {
+    async fn step(&self, call: Request<v1::StepRequest>) -> Reply<v1::StepResponse> {
         Caller::require()?;
         let clock = self.clock.lock().await;
         let request = call.get_ref();
@@ -50,14 +47,6 @@ impl Stepping for SteppingService {
 }
 
 impl SteppingService {
-    pub(crate) fn new(clock: SteppedClock, writer: WriterView, has_standbys: bool) -> Self {
-        Self {
-            clock: Mutex::new(clock),
-            writer,
-            has_standbys,
-        }
-    }
-
     /// Waits until the node has accepted these records.
     async fn wait_for_records(&self, after: &BTreeMap<FeedId, u64>) -> Result<(), WriterGone> {
         let mut fresh = self.writer.watch_freshness();

@@ -26,7 +26,7 @@ use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
 use super::stopped_writer::StoppedWriter;
-use super::{ReadState, ReviewService, ServiceHandles};
+use super::{ReadState, ReviewService, ServiceHandles, WriteContext};
 use crate::requests::person::origin;
 
 const MAX_QUEUED: usize = interlock_engine::replica::BatchLimits::DEFAULT.queued_commands;
@@ -288,8 +288,7 @@ async fn a_request_without_a_caller_is_refused() {
         };
         let (platform, operator) = (handles.platform_service(), handles.operator_service());
         let review = ReviewService {
-            read: handles.read.clone(),
-            write: handles.write_context(),
+            write: WriteContext::new(&handles),
         };
         let mut journal = unhindered(operator.watch_journal(empty()))
             .await
@@ -330,7 +329,7 @@ async fn a_write_that_contradicts_the_method_table_is_refused() {
     let directory = tempfile::tempdir().expect("a directory");
     let store = Store::open(&directory.path().join("data"), [1; 8]).expect("it opens");
     let handles = StoppedNode::new(store, directory.path()).handles;
-    let write = handles.write_context();
+    let write = WriteContext::new(&handles);
     let refusals = Caller::Owner.scope(async {
         let read = origin(&empty::<v1::LookupRequest>(), Country::CHINA).expect("a caller");
         let export = origin(&empty::<v1::ExportFlagsRequest>(), Country::CHINA).expect("a caller");

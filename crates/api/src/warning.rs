@@ -11,7 +11,7 @@ use interlock_node::sentences::sentence;
 use interlock_wire::v1::{Diagnostic, DiagnosticCode};
 use interlock_wire::{Diagnose as _, WARNING_CODE_HEADER, WARNING_CODES_HEADER, WARNING_HEADER};
 
-use super::diagnostics::{Gap, Tolerated};
+use crate::diagnostics::{Gap, Tolerated};
 
 /// The warnings about a call.
 #[derive(Default)]

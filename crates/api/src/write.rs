@@ -9,6 +9,13 @@ use interlock_engine::ledger::rows::{OutboxRow, RefusedReports};
 use interlock_engine::local::{Actor, AuditDetail};
 use interlock_engine::mailbox::{DraftAction, DraftResult};
 use interlock_engine::replica::{Input, Oversight};
+use interlock_node::access::TokenError;
+use interlock_node::counter::{CopyWriter, Counter, NamedLoan, ReconcileStage};
+use interlock_node::custody::salts::Salts;
+use interlock_node::peers::Links;
+use interlock_node::readiness::check_charter;
+use interlock_node::readiness::disk_space::DiskWatch;
+use interlock_node::writer::{CharterResult, NotQueued, WriterHandle};
 use interlock_node_transport::system::shared::Shared;
 use interlock_node_transport::system::threads::run_blocking;
 use interlock_record::{Digest, StatementId, SubjectTag, Time};
@@ -18,16 +25,8 @@ use interlock_wire::{ErrorReason, refusal, refusal_for_now};
 use tonic::Status;
 
 pub(super) use self::engine::{Submission, WritePreview};
-use interlock_node::access::TokenError;
-use interlock_node::counter::{CopyWriter, Counter, NamedLoan, ReconcileStage};
-use interlock_node::custody::salts::Salts;
-use interlock_node::peers::Links;
-use interlock_node::readiness::check_charter;
-use interlock_node::readiness::disk_space::DiskWatch;
-use interlock_node::writer::{CharterResult, NotQueued, WriterHandle};
-
-use super::{ReadContext, deref_to_read_context, shutting_down};
 use crate::requests::person::Origin;
+use crate::{ReadContext, ServiceHandles, shutting_down};
 
 /// Write access to the node. Cheap to clone.
 #[derive(Clone)]
@@ -37,7 +36,13 @@ pub(crate) struct WriteContext {
     handles: Shared<WriteHandles>,
 }
 
-deref_to_read_context!(WriteContext);
+impl std::ops::Deref for WriteContext {
+    type Target = ReadContext;
+
+    fn deref(&self) -> &ReadContext {
+        &self.read
+    }
+}
 
 /// What only a [`Submit`] may use.
 struct WriteHandles {
@@ -66,6 +71,7 @@ pub(super) trait Submit {
 /// One call's access to the writer.
 pub(super) struct Writing<'a> {
     context: &'a WriteContext,
+    writer: &'a WriterHandle,
     origin: &'a Origin,
     oversight: Oversight,
     now: Time,
@@ -95,13 +101,15 @@ pub(super) struct BackupMade {
 pub(super) struct TokenChange<F>(pub AuditEntry, pub F);
 
 impl WriteContext {
-    pub(crate) fn new(
-        read: ReadContext,
-        writer: WriterHandle,
-        links: Arc<Links>,
-        disk: DiskWatch,
-        salts: Salts,
-    ) -> Self {
+    pub(crate) fn new(node: &ServiceHandles) -> Self {
+        let ServiceHandles {
+            read,
+            salts,
+            writer,
+            links,
+            disk,
+            ..
+        } = node.clone();
         Self {
             read,
             salts,
@@ -123,11 +131,7 @@ impl WriteContext {
         }
         self.handles.disk.check()?;
         self.checks.flush(&self.writer).await;
-        self.handles
-            .writer
-            .commit(Input::ForgetChecks(applications))
-            .await
-            .map_err(|_| shutting_down())
+        commit(&self.handles.writer, Input::ForgetChecks(applications)).await
     }
 
     /// Stores the hashes of refused loan reports, on which only a warning depends.
@@ -171,6 +175,7 @@ impl WriteContext {
         let output = write
             .run(&Writing {
                 context: self,
+                writer: &self.handles.writer,
                 origin,
                 oversight,
                 now: self.now(),
@@ -235,14 +240,8 @@ impl WriteContext {
 
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.
     pub(super) fn check_can_sign(&self) -> Result<(), Status> {
-        self.handles.check_can_sign()
-    }
-}
-
-impl WriteHandles {
-    fn check_can_sign(&self) -> Result<(), Status> {
-        self.disk.check()?;
-        check_charter(&self.writer, &self.links)
+        self.handles.disk.check()?;
+        check_charter(&self.handles.writer, &self.handles.links)
     }
 }
 
@@ -269,24 +268,24 @@ writes! {
     SignedCharter: Write, ByPeople, |charter, node| -> CharterResult {
         if node.origin.is_always_audited() {
             let entry = node.origin.entry("CHARTER_SUBMITTED", String::new());
-            commit(&node.context.handles.writer, entry.into()).await?;
+            commit(node.writer, entry.into()).await?;
         }
-        node.context.handles.writer.apply_charter(charter).await.map_err(not_queued)
+        node.writer.apply_charter(charter).await.map_err(not_queued)
     }
     // Nor does a draft, which has no effect, or a vote, which needs the governance key.
     DraftAction: Write, Audited, |action, node| -> DraftResult {
-        node.context.handles.writer.change_drafts(action, node.origin.account()).await.map_err(not_queued)
+        node.writer.change_drafts(action, node.origin.account()).await.map_err(not_queued)
     }
     AuditedChange: Write, Audited, |change, node| -> () {
-        commit(&node.context.handles.writer, change.0.into()).await?;
+        commit(node.writer, change.0.into()).await?;
         let Some(input) = change.1 else { return Ok(()) };
-        commit(&node.context.handles.writer, input).await
+        commit(node.writer, input).await
     }
     Disclosure: Read, Audited, |disclosure, node| -> () {
-        commit(&node.context.handles.writer, disclosure.0.into()).await
+        commit(node.writer, disclosure.0.into()).await
     }
     BackupMade: Read, Audited, |made, node| -> () {
-        commit(&node.context.handles.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
+        commit(node.writer, Input::BackedUp { backup: made.backup, records: made.records }).await
     }
 }
 
@@ -303,7 +302,7 @@ where
 
     async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status> {
         let Self(entry, change) = self;
-        let writer = node.context.handles.writer.clone();
+        let writer = node.writer.clone();
         // On its own task, so that the change is audited even if the caller disconnects in between.
         let task = tokio::spawn(async move {
             let result = run_blocking(change).await.map_err(|_| shutting_down())?;

@@ -4,21 +4,20 @@
 //! This file has the steps that are the same with and without a counter. `counter/check.rs` and `feeds.rs`
 //! have the rest.
 
-use interlock_engine::ledger::Ledger;
 use interlock_engine::local::{IdentifierTags, Mode, Profile};
 use interlock_node::sentences::sentence;
 use interlock_record::{Activity, ActivityKind, Measure, SubjectTag, Time};
 use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
-use super::super::{ActivitiesService, ReadContext};
 use super::drafts::{check_encoding, journey, observed_at};
+use super::feeds::check_without_counter;
 use super::keeping::{FeedFindings, feed_findings};
-use crate::read::cached::{Cached, Source};
+use crate::borrower::{Applicant, Names, Resolver, Timing, Usage, backdated_tag};
 use crate::requests::person::Origin;
 use crate::requests::{Validated, non_empty};
 use crate::responses::{Detail, measure_number};
+use crate::{ActivitiesService, ReadContext};
 
 /// A validated application or drawdown.
 pub(super) struct Application {
@@ -203,7 +202,10 @@ impl ActivitiesService {
             std::slice::from_ref(&application.applicant),
         )?;
 
-        let response = self.write.sharing()?.check(origin, application).await?;
+        let response = match self.at_counter()? {
+            Some(counter) => Box::pin(counter.answer(origin, application)).await?,
+            None => check_without_counter(self, application).await?,
+        };
 
         // A REVIEW because of a shared phone, card or device concerns this applicant, so the log
         // shows it for all of their identifiers, the document included.
@@ -233,14 +235,10 @@ pub(super) async fn read_applicant(
 ) -> Result<(ApplicantRows, FeedFindings), Status> {
     let borrower = application.applicant.borrower.clone();
     let wants_attributes = application.wants_attributes;
-    node.read_memory_first(1, move |node, source| {
+    node.read_memory_first(1, move |node, ledger, _| {
         let freshness = v1::Freshness {
             as_of: Some(timestamp(at)),
             ..node.freshness().1
-        };
-        let ledger: &dyn Ledger = match source {
-            Source::Memory => &Cached(&node.store),
-            Source::Disk => &node.store,
         };
 
         let profile = node.profile_in(ledger, &borrower)?;

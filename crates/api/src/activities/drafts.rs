@@ -8,7 +8,7 @@ use interlock_record::{
 use interlock_rules::limits::activity_kept;
 use interlock_wire::{Violations, v1};
 
-use super::super::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
+use crate::borrower::{Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use crate::diagnostics::{ContainsIdentifier, InvalidItem};
 use crate::requests::{Draft, Validated, event_time, non_empty};
 
@@ -31,45 +31,34 @@ pub(super) fn statements(
     if count == 0 || count > MAX_ACTIVITIES {
         let message = format!("expected 1 to {MAX_ACTIVITIES} applications or loans, got {count}");
         violations.add("activities", message);
-        wipe_identifiers(
-            request
-                .activities
-                .iter_mut()
-                .filter_map(|draft| draft.subject.as_mut()),
-        );
-        wipe_borrowers(
-            request
-                .activities
-                .iter_mut()
-                .filter_map(|draft| draft.borrower.as_mut()),
-        );
+        for draft in &mut request.activities {
+            wipe_identifiers(&mut draft.subject);
+            wipe_borrowers(&mut draft.borrower);
+        }
         return violations.finish(None);
     }
 
     let mut statements = Vec::with_capacity(count);
     let mut malformed = Vec::new();
-    let mut first_error = None;
+
     for (index, draft) in request.activities.iter_mut().enumerate() {
         let mut of_draft = Violations::default();
         let read = activity(resolver, index, draft, latest, &mut of_draft);
         match of_draft.finish(read) {
             Ok(activity) => statements.push(activity),
-            Err(status) => {
-                malformed.push((index, InvalidItem(status.clone())));
-                first_error.get_or_insert(status);
-            }
+            Err(status) => malformed.push((index, InvalidItem(status))),
         }
     }
 
-    match first_error {
-        Some(status) if !request.partial || statements.is_empty() => {
+    match malformed.first() {
+        Some((_, InvalidItem(status))) if !request.partial || statements.is_empty() => {
             wipe_identifiers(
                 request
                     .activities
                     .iter_mut()
                     .filter_map(|it| it.subject.as_mut()),
             );
-            Err(status)
+            Err(status.clone())
         }
         _ => violations.finish(Some((statements, malformed))),
     }
@@ -86,14 +75,10 @@ pub(super) fn activity(
     let at = |name: &str| format!("activities[{index}].{name}");
     let fields = (draft.subject.as_mut(), draft.borrower.as_mut());
     let borrower = resolver.either(&at(""), fields, Usage::Record, violations);
-    let id_type = match borrower
-        .as_ref()
-        .map(|borrower| borrower.preferred().id_type)
-    {
-        Some(Some(of_identifier)) => Some(of_identifier),
-        Some(None) => violations.check(at("id_type"), IdType::try_from(draft.id_type())),
-        None => None,
-    };
+    let id_type = borrower.as_ref().and_then(|borrower| {
+        let known = borrower.preferred().id_type;
+        known.or_else(|| violations.check(at("id_type"), draft.id_type().try_into()))
+    });
 
     let kind = violations.check(at("kind"), draft.kind().try_into());
     let given = observed_at(
@@ -124,15 +109,11 @@ pub(super) fn activity(
 
     let mut identifiers = borrower?.identifiers;
     identifiers[0].id_type = id_type;
-    let subject = identifiers[0].current;
-    let kind = kind?;
-    let observed_at = given?;
-    let id_type = id_type?;
     let activity = Activity {
-        subject,
-        id_type,
-        kind,
-        observed_at,
+        subject: identifiers[0].current,
+        id_type: id_type?,
+        kind: kind?,
+        observed_at: given?,
         case_ref,
         journey,
     };

@@ -7,7 +7,7 @@ use interlock_record::SubjectTag;
 use interlock_wire::{ErrorReason, refusal, v1};
 use tonic::Status;
 
-use super::super::ReadContext;
+use crate::ReadContext;
 
 /// Converts the request, so that it can take the path of an application. The loan becomes `case_ref`.
 pub(super) fn as_application(request: v1::CheckDrawdownRequest) -> v1::CheckApplicationRequest {
@@ -47,11 +47,7 @@ pub(super) fn reported_borrower(
     number: &str,
     tags: &[SubjectTag],
 ) -> Result<Vec<IdentifierTags>, LedgerError> {
-    let charters = node.charters.now();
-    let loan = node
-        .evidence_reader(&charters)
-        .loan(number)?
-        .filter(|it| it.is_running);
+    let loan = node.stored_loan(number)?.filter(|it| it.is_running);
     let identifiers = loan.map_or_default(|it| it.identifiers());
 
     let is_borrower = personal_tags(&identifiers)

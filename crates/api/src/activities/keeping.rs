@@ -10,12 +10,11 @@ use interlock_rules::timeline::{EvaluationContext, timeline};
 use interlock_wire::v1;
 use prost::Message as _;
 
-use super::super::ReadContext;
-use super::super::borrower::PersonEvidence;
 use super::check::Application;
+use crate::ReadContext;
+use crate::borrower::PersonEvidence;
 
 /// What the statements in the feeds say about an applicant. It is stored with the check.
-#[derive(Default)]
 pub(super) struct FeedFindings {
     /// The measure that this member's own evidence and manual actions would require, if it is known.
     pub own_measure: Option<Measure>,
@@ -33,10 +32,7 @@ pub(super) fn feed_findings(
     let charters = node.charters.now();
     let own_view = node.own_view();
     let setting = EvaluationContext::member(node.me, &own_view.policies, &charters);
-    let mut found = FeedFindings {
-        own_measure: Some(Measure::None),
-        ..FeedFindings::default()
-    };
+    let mut own_measure = Measure::None;
 
     for rows in &profile.tags {
         let known = &evidence[&rows.tag];
@@ -62,9 +58,12 @@ pub(super) fn feed_findings(
         let measure = profile
             .local(rows, &node.settings)
             .adjusted(flagged, setting.policies, at);
-        found.own_measure = found.own_measure.max(Some(measure));
+        own_measure = own_measure.max(measure);
     }
-    Ok(found)
+    Ok(FeedFindings {
+        own_measure: Some(own_measure),
+        applications: Vec::new(),
+    })
 }
 
 /// Completes the row of a check from its response, and queues it to be stored in the background.

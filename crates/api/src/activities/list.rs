@@ -1,10 +1,13 @@
 //! Lists the case numbers of this member's applications and loans, from the records of the node's feed.
 
-use interlock_engine::replica::{numbered_activities, record_at};
-use interlock_wire::{Violations, v1};
+use interlock_engine::replica::numbered_activities;
+use interlock_wire::v1;
 use tonic::Status;
 
-use super::super::{ReadContext, read_store};
+use crate::queries::records::verified_record;
+use crate::requests::checked;
+use crate::responses::tag_subject;
+use crate::{ReadContext, read_store};
 
 /// A page ends once this many statements have been read.
 pub(super) const STATEMENTS_PER_PAGE: u64 = 10_000;
@@ -14,29 +17,25 @@ pub(super) async fn list_own_activity(
     node: &ReadContext,
     page_token: &str,
 ) -> Result<v1::ListActivityResponse, Status> {
-    let mut violations = Violations::default();
     let after = if page_token.is_empty() {
         Ok(0)
     } else {
         page_token.parse::<u64>()
     };
     let after = after.map_err(|_| "expected a token from the previous page");
-    let after = violations.check("page_token", after);
-    let after = violations.finish(after)?;
+    let after = checked("page_token", after)?;
 
-    let node = node.clone();
-    read_store(move || {
+    read_store(node, move |node| {
         let mut page = v1::ListActivityResponse::default();
         let mut read = 0;
         for sequence in after.saturating_add(1)..u64::MAX {
-            let Some(row) = record_at(&node.store, node.feed, sequence)? else {
+            let Some(record) = verified_record(&node.store, node.feed, sequence)? else {
                 break;
             };
-            let record = row.verified()?;
+
             for (activity, case_ref) in numbered_activities(&node.store, &record)? {
-                let by = v1::subject::By::Tag(activity.subject.0.to_vec());
                 page.activities.push(v1::ActivityCase {
-                    subject: Some(v1::Subject { by: Some(by) }),
+                    subject: Some(tag_subject(activity.subject)),
                     kind: v1::ActivityKind::from(activity.kind).into(),
                     case_ref,
                     borrower: None,

@@ -3,15 +3,15 @@
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow};
 use interlock_engine::local::IdentifierTags;
-use interlock_engine::replica::{activities_of_case, subject_evidence};
+use interlock_engine::replica::activities_of_case;
 use interlock_record::{
     ActivityKind, Statement, StatementId, SubjectTag, Time, Withdraw, WithdrawCause,
 };
 use interlock_wire::{Violations, v1};
 
-use super::super::ReadContext;
-use super::super::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use super::drafts::{MAX_ACTIVITIES, optional_kind};
+use crate::ReadContext;
+use crate::borrower::{Borrower, Resolver, Usage, wipe_borrowers, wipe_identifiers};
 use crate::requests::Draft;
 
 /// One of this member's applications or loans, as a request names it.
@@ -33,8 +33,10 @@ impl OwnCase {
         if cases.is_empty() || cases.len() > MAX_ACTIVITIES {
             let message = format!("expected 1 to {MAX_ACTIVITIES}, got {}", cases.len());
             violations.add("activities", message);
-            wipe_identifiers(cases.iter_mut().filter_map(|case| case.subject.as_mut()));
-            wipe_borrowers(cases.iter_mut().filter_map(|case| case.borrower.as_mut()));
+            for case in cases {
+                wipe_identifiers(&mut case.subject);
+                wipe_borrowers(&mut case.borrower);
+            }
             return None;
         }
 
@@ -73,8 +75,7 @@ pub(super) fn add_loan_identifiers(
     borrower: &mut Borrower,
     number: &str,
 ) -> Result<(), LedgerError> {
-    let charters = node.charters.now();
-    let Some(loan) = node.evidence_reader(&charters).loan(number)? else {
+    let Some(loan) = node.stored_loan(number)? else {
         return Ok(());
     };
     let reported = loan.identifiers();
@@ -108,11 +109,7 @@ pub(super) fn with_loan_identifiers(
             && activity.kind == ActivityKind::Granted
             && let Some(number) = &activity.case_ref
         {
-            let identifiers = std::mem::take(&mut draft.borrower);
-            let mut borrower = Borrower {
-                identifiers,
-                ..Borrower::default()
-            };
+            let mut borrower = Borrower::with(std::mem::take(&mut draft.borrower));
             add_loan_identifiers(node, &mut borrower, number)?;
             draft.borrower = borrower.identifiers;
         }
@@ -169,9 +166,9 @@ pub(super) fn add_withdrawals(
     drafts: &mut Vec<Draft>,
 ) -> Result<(), LedgerError> {
     let borrower = node.expand(case.borrower)?;
-    let charters = node.charters.now();
+
     for tag in borrower.tags() {
-        let known = subject_evidence(&node.store, &charters, tag)?;
+        let known = node.evidence_on(tag)?;
         let own = activities_of_case(&known, node.me, (tag, &case.case_ref)).into_iter();
         let open =
             own.filter(|it| it.is_closed_by(cause) && case.kind.is_none_or(|kind| kind == it.kind));

@@ -13,16 +13,16 @@ use interlock_record::{ActivityKind, Measure, Statement, SubjectTag, Time, Withd
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
-use super::super::write::WritePreview;
-use super::super::{ActivitiesService, ReadContext, WriteContext, read_store};
 use super::drafts::{MAX_ACTIVITIES, activity};
 use super::feeds::NEEDS_COUNTER;
 use super::need_rules;
 use super::own::{OwnCase, add_loan_identifiers, add_withdrawals};
+use crate::borrower::{Borrower, Names, Resolver, wipe_borrowers, wipe_identifiers};
 use crate::diagnostics::{InvalidItem, PartialFailure};
-use crate::requests::{Draft, Validated};
+use crate::requests::{Draft, Validated, invalid};
 use crate::responses::{act_refused, measure_number};
+use crate::write::WritePreview;
+use crate::{ActivitiesService, ReadContext, WriteContext, read_store};
 
 /// A validated change, and the borrower whom it concerns.
 type Change = (Borrower, ActivityChange);
@@ -45,15 +45,29 @@ impl ActivitiesService {
         let changes = read_changes(&resolver, &mut request, self.latest_observation());
         need_rules(resolver.rules)?;
 
-        let store = self.store.clone();
         let undo_import = request.undo_import;
-        let undo = read_store(move || ImportRow::find(&store, undo_import)).await?;
+        let undo = read_store(&self.store, move |store| {
+            ImportRow::find(&store, undo_import)
+        })
+        .await?;
         let valid: Vec<_> = changes.iter().flatten().cloned().collect();
-        let node = self.read.clone();
-        let valid = read_store(move || changes_with_loan_identifiers(&node, valid)).await?;
+        let valid = read_store(self, move |node| {
+            changes_with_loan_identifiers(&node, valid)
+        })
+        .await?;
 
-        let mut response = self.write.sharing()?.preview(valid, undo).await?;
-        insert_invalid(&mut response.previews, changes);
+        let mut response = match self.at_counter()? {
+            Some(counter) => Box::pin(counter.preview(valid, undo)).await?,
+            None => Box::pin(self.write.preview_in_feeds(valid, undo)).await?,
+        };
+
+        // Insert the error of each invalid change among the previews of the valid ones, in the request's order.
+        for (index, change) in changes.into_iter().enumerate() {
+            if let Err(status) = change {
+                response.previews.insert(index, refused(status));
+            }
+        }
+
         response.measures_hidden |= measures_hidden;
         if response.measures_hidden {
             for preview in &mut response.previews {
@@ -81,12 +95,10 @@ fn check_change_count(request: &mut v1::PreviewActivityRequest) -> Result<(), St
         wipe_borrowers(&mut case.borrower);
     }
 
-    let mut violations = Violations::default();
-    violations.add(
+    Err(invalid(
         "record",
         format!("expected 1 to {MAX_ACTIVITIES} changes, got {count}"),
-    );
-    violations.finish(None)
+    ))
 }
 
 /// Validates each change by itself: first those in `record`, then those in `close`.
@@ -102,10 +114,7 @@ fn read_changes(
             let Statement::Activity(activity) = draft.statement else {
                 return None;
             };
-            let borrower = Borrower {
-                identifiers: draft.borrower,
-                ..Borrower::default()
-            };
+            let borrower = Borrower::with(draft.borrower);
             Some((borrower, ActivityChange::Record(activity)))
         });
         changes.push(violations.finish(change));
@@ -149,15 +158,6 @@ fn changes_with_loan_identifiers(
     Ok(changes)
 }
 
-/// Inserts the error of each invalid change among the previews of the valid ones, in the request's order.
-fn insert_invalid(previews: &mut Vec<v1::ActivityPreview>, changes: Vec<Validated<Change>>) {
-    for (index, change) in changes.into_iter().enumerate() {
-        if let Err(status) = change {
-            previews.insert(index, refused(status));
-        }
-    }
-}
-
 /// The preview of a change that the real call would refuse.
 fn refused(status: Status) -> v1::ActivityPreview {
     let (why, why_diagnostic) = sentence_and_code(Some(&InvalidItem(status)));
@@ -185,10 +185,11 @@ impl WriteContext {
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
     ) -> Result<v1::PreviewActivityResponse, Status> {
-        let node = self.clone();
         let hidden = !Caller::require()?.may_look_up();
-        let (items, drafts) =
-            read_store(move || activity_drafts(&node, changes, undo.as_ref())).await?;
+        let (items, drafts) = read_store(self, move |node| {
+            activity_drafts(&node, changes, undo.as_ref())
+        })
+        .await?;
         let WritePreview {
             result,
             effect,
@@ -212,10 +213,9 @@ impl WriteContext {
             });
         }
 
-        let before = self.clone();
-        let after = self.with_store(self.store.with_changes(state.changes));
+        let after = self.with_changes(state.changes);
         let at = state.at.unwrap_or(self.now());
-        let previews = read_store(move || {
+        let previews = read_store(self, move |before| {
             let mut changed = BTreeSet::new();
             let preview = |PreviewedActivity {
                                stored,

@@ -13,6 +13,7 @@ use interlock_wire::v1::Role;
 use super::{Request, pending_statements, requests, retain_person};
 use crate::ReadContext;
 use crate::borrower::{Borrower, PersonEvidence};
+use crate::responses::id_bytes;
 
 /// The audit log's name for the answer to a dispute.
 const RESOLVE: &str = "RESOLVE";
@@ -86,7 +87,7 @@ pub(crate) fn approvals_of(
 
         if let (Request::Change(row), Some(change)) = (row, &mut approval.change) {
             let flags = context.flags_of_request(row, evidence)?;
-            change.flags = flags.iter().map(|id| id.0.to_vec()).collect();
+            change.flags = id_bytes(&flags);
         }
         approvals.push(approval);
     }
@@ -138,7 +139,6 @@ pub(crate) fn add_pending_answers(
     disputes: &mut [v1::OpenDispute],
     at: Time,
 ) -> Result<(), LedgerError> {
-    let charters = context.charters.now();
     for row in PendingChangeRow::pending(&context.store, at)? {
         for id in answered_by(&row) {
             let Some(open) = context.dispute_row_of(id, at)? else {
@@ -147,8 +147,7 @@ pub(crate) fn add_pending_answers(
 
             // One answer closes the disputes under all of a loan's documents.
             let number = own_case_number(&context.store, id)?.unwrap_or_default();
-            let loan = context.evidence_reader(&charters).loan(&number)?;
-            let documents = loan.map_or_default(|it| it.identifiers());
+            let documents = context.loan_identifiers(&number)?;
             let has_loan = |tag: &[u8]| {
                 documents
                     .iter()

@@ -1,7 +1,6 @@
 //! Describes a pending change to the person who has to approve it.
 
 use std::collections::BTreeMap;
-use std::pin::pin;
 use std::time::Duration;
 
 use interlock_engine::ledger::LedgerError;
@@ -9,21 +8,21 @@ use interlock_engine::ledger::rows::{ImportRow, PendingChangeRow, measure};
 use interlock_engine::local::{Actor, IdentifierTags, ManualAction, RegistrationKind};
 use interlock_engine::replica::{
     Action, CustomerDraft, CustomersChange, LoanReport, SaltedDraft, Seed, Write, own_case_number,
-    subject_evidence, subject_of,
+    subject_of,
 };
 use interlock_node::access::Caller;
-use interlock_record::{Flag, Outcome, Statement, SubjectTag, Time};
+use interlock_record::{Flag, Outcome, Statement, SubjectTag};
 use interlock_wire::{timestamp, v1};
 use tokio::time::timeout;
 use tokio_stream::StreamExt as _;
 use tonic::Status;
 
 use super::approval_for;
+use crate::ReadContext;
 use crate::borrower::Borrower;
 use crate::loans::loan_state;
 use crate::platform::preview_recall;
-use crate::responses::measure_number;
-use crate::{ReadContext, read_store};
+use crate::responses::{id_type_number, measure_number, saturated, stored_time};
 
 const CORRECTION: &str = "CORRECTION";
 const REINSTATEMENT: &str = "REINSTATEMENT";
@@ -56,7 +55,7 @@ pub(super) fn pending_change(
         if let Some(borrower) = borrower(identifiers) {
             item.subject = borrower.preferred().current.0.to_vec();
             if item.customers.is_empty() {
-                item.customers = approval_for(context, borrower)?.customers;
+                item.customers = approval_for(context, Some(borrower))?.customers;
             }
         }
         items.push(item);
@@ -65,7 +64,7 @@ pub(super) fn pending_change(
     let change = v1::PendingChange {
         act: write.map_or_default(|it| it.name()),
         items,
-        item_count: u32::try_from(count).unwrap_or(u32::MAX),
+        item_count: saturated(count),
         imported: import.flatten().map(|it| context.import(it)).transpose()?,
         takes_effect: row.is_dispute,
         recall: None,
@@ -75,11 +74,8 @@ pub(super) fn pending_change(
     let borrower = if count == 1 { first } else { None };
     Ok(v1::Approval {
         change: Some(change),
-        expires_at: Time::from_micros(row.due_at).map(timestamp),
-        ..borrower
-            .map(|it| approval_for(context, it))
-            .transpose()?
-            .unwrap_or_default()
+        expires_at: stored_time(row.due_at),
+        ..approval_for(context, borrower)?
     })
 }
 
@@ -102,8 +98,7 @@ pub(super) async fn pending_recall(
     context: &ReadContext,
     id: u64,
 ) -> Result<Option<v1::RecallSummary>, Status> {
-    let reader = context.clone();
-    let row = read_store(move || PendingChangeRow::find(&reader.store, id, reader.now())).await?;
+    let row = context.find_change(id).await?;
     let Some(Write::Statements { mut drafts, .. }) = row.as_ref().and_then(change_of) else {
         return Ok(None);
     };
@@ -111,7 +106,7 @@ pub(super) async fn pending_recall(
         return Ok(None);
     };
     let parts = preview_recall::preview(context, &Caller::require()?, recall);
-    let mut summary = pin!(parts.filter_map(|part| part.map(|it| it.summary).transpose()));
+    let mut summary = parts.filter_map(|part| part.map(|it| it.summary).transpose());
     timeout(MAX_COUNTING, summary.next())
         .await
         .ok()
@@ -194,7 +189,7 @@ fn pending_items(
         Some(Write::ConfirmAbsences(edition)) if limit > 0 => {
             let item = v1::PendingItem {
                 reference: edition.name,
-                until: Time::from_micros(edition.as_of).map(timestamp),
+                until: stored_time(edition.as_of),
                 ..Default::default()
             };
             Ok(vec![(item, Vec::new())])
@@ -220,7 +215,7 @@ fn pending_statement(
         && let Some(tag) = subject_of(&context.store, id)?
     {
         subject = Some(tag);
-        let known = subject_evidence(&context.store, &context.charters.now(), tag)?.statements;
+        let known = context.evidence_on(tag)?.statements;
         if let Some(named) = known.iter().find(|it| it.id == id) {
             if let Statement::Flag(flag) = &named.statement {
                 item = of_flag(flag);
@@ -286,10 +281,7 @@ fn pending_report(
     report: LoanReport,
     is_backfill: bool,
 ) -> Result<Item, LedgerError> {
-    let stored = context
-        .evidence_reader(&context.charters.now())
-        .loan(&report.loan)?;
-    let stored = stored.map_or_default(|it| it.identifiers());
+    let stored = context.loan_identifiers(&report.loan)?;
     let term = if report.correction {
         CORRECTION
     } else if report.reinstated_at.is_some() {
@@ -375,7 +367,7 @@ pub(crate) fn pending_statements(row: &PendingChangeRow) -> Vec<Statement> {
 }
 
 /// The change, only to read it: its salts are not random.
-fn change_of(row: &PendingChangeRow) -> Option<Write> {
+pub(crate) fn change_of(row: &PendingChangeRow) -> Option<Write> {
     let mut write = row
         .change
         .change(row.id, Actor::node(), Seed::new([0; 32]))?;
@@ -395,12 +387,7 @@ fn change_of(row: &PendingChangeRow) -> Option<Write> {
 }
 
 fn borrower(identifiers: Vec<IdentifierTags>) -> Option<Borrower> {
-    let by_tag = identifiers.iter().all(|it| it.id_type.is_none());
-    (!identifiers.is_empty()).then_some(Borrower {
-        identifiers,
-        by_tag,
-        ..Borrower::default()
-    })
+    (!identifiers.is_empty()).then(|| Borrower::stored(identifiers))
 }
 
 fn of_flag(flag: &Flag) -> v1::PendingItem {
@@ -422,9 +409,7 @@ fn omitted(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<u8> {
 /// The types of the new identifiers that are not among the old ones.
 fn added(old: &[IdentifierTags], new: &[IdentifierTags]) -> Vec<i32> {
     let added = new.iter().filter(|it| !is_among(it, old));
-    added
-        .map(|it| it.id_type.map_or_default(v1::IdType::from).into())
-        .collect()
+    added.map(|it| id_type_number(it.id_type)).collect()
 }
 
 fn is_among(identifier: &IdentifierTags, others: &[IdentifierTags]) -> bool {

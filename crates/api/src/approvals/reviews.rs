@@ -1,7 +1,7 @@
 //! Finds the confirmations and refusals of queued measures that wait for a second person.
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{LocalRow, PendingChangeRow};
+use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1;
 
@@ -49,7 +49,7 @@ impl PendingReviews {
         if self.is_empty() {
             return Ok(0);
         }
-        let local = node.row::<LocalRow>(subject)?.unwrap_or_default();
+        let local = node.local_row(subject)?;
         let named = self.of_borrowers.iter().find(|(_, item)| {
             item.subject == subject.0
                 || local

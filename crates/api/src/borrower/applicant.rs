@@ -7,13 +7,12 @@ use interlock_node::sentences::AddCoded as _;
 use interlock_record::{IdType, SubjectTag, Time};
 use interlock_wire::{Violations, v1};
 
-use super::super::ReadContext;
 use super::identifier::Identifier;
 use super::resolver::check_shape;
 use super::{Borrower, Resolver, Timing, Usage, wipe_identifiers};
 use crate::diagnostics::SubjectError;
-use crate::responses;
 use crate::responses::Detail;
+use crate::{ReadContext, responses};
 
 /// A person to look up.
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! Scorecard attributes for a person, over all of their identity documents.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use interlock_engine::ledger::{Ledger, LedgerError};
@@ -12,7 +12,7 @@ use interlock_rules::timeline::{Coverage, EvaluationContext, attributes};
 use interlock_wire::v1;
 use tokio::time::Instant;
 
-use super::super::ReadContext;
+use crate::{ReadContext, lock};
 
 /// How long the time of the first record is cached. It changes only while a new node catches up.
 const FIRST_RECORD_TTL: Duration = Duration::from_secs(60);
@@ -24,7 +24,7 @@ pub struct FirstRecord(Mutex<Option<(Time, Instant)>>);
 impl FirstRecord {
     /// [`Time::MAX`] while there is no record.
     fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time, LedgerError> {
-        let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = || lock(&self.0);
         if let Some((time, _)) = cache().filter(|(_, read)| read.elapsed() < FIRST_RECORD_TTL) {
             return Ok(time);
         }

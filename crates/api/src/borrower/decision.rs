@@ -14,11 +14,10 @@ use interlock_node::sentences::sentence_and_code;
 use interlock_record::{Measure, Span, SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
-use super::super::ReadContext;
 use super::{Borrower, PersonEvidence, customer_gap};
 use crate::diagnostics::Gap;
-use crate::responses;
 use crate::responses::{Detail, OwnView};
+use crate::{ReadContext, responses};
 
 /// When an announced measure counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,18 +60,17 @@ impl TagDecision<'_> {
 }
 
 impl ReadContext {
-    /// Decides for a borrower, whose rows `profile` has.
+    /// Decides which measure is in force for a borrower, whose rows `profile` has.
     pub(crate) fn decide<'a>(
         &self,
         borrower: &Borrower,
         profile: &'a Profile,
-        timing: Timing,
         at: Time,
     ) -> PersonDecision<'a> {
-        self.decide_as((timing, Detail::Full), borrower, profile, at)
+        self.decide_as((Timing::InForce, Detail::Full), borrower, profile, at)
     }
 
-    /// The same with any detail.
+    /// The same with any timing and detail.
     pub(super) fn decide_as<'a>(
         &self,
         form: (Timing, Detail),

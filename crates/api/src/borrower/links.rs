@@ -5,10 +5,9 @@ use interlock_record::{IdType, IdentifierError, SubjectTag, Time};
 use interlock_wire::counter::WINDOW_DAYS;
 use interlock_wire::v1;
 
-use super::super::ReadContext;
 use super::{Applicant, Borrower, Resolver};
 use crate::diagnostics::{SubjectError, Tolerated};
-use crate::warning;
+use crate::{ReadContext, warning};
 
 /// Warns of the placeholders among an applicant's devices, and adds them without counts: backends expect an
 /// entry for each device.

@@ -34,9 +34,9 @@ pub(super) use self::decision::{PersonDecision, TagDecision, Timing};
 pub(super) use self::links::{add_placeholder_devices, backdated_tag};
 pub(super) use self::names::Names;
 pub(super) use self::resolver::{Resolver, Usage};
-use super::{ReadContext, read_store};
 use crate::diagnostics::Gap;
-use crate::warning;
+use crate::responses::tag_identifier;
+use crate::{ReadContext, read_store, warning};
 
 /// The most subjects of one request.
 pub(super) const MAX_SUBJECTS: usize = 1_000;
@@ -63,13 +63,25 @@ pub(super) struct Borrower {
 }
 
 impl Borrower {
-    /// The borrower of a question about one tag.
-    pub(super) fn of_tag(tag: SubjectTag) -> Self {
+    /// The borrower with these identifiers.
+    pub(super) fn with(identifiers: Vec<IdentifierTags>) -> Self {
         Self {
-            identifiers: vec![IdentifierTags::of_tag(tag, None)],
-            by_tag: true,
+            identifiers,
             ..Self::default()
         }
+    }
+
+    /// The borrower of a stored request, in which a given tag has no type.
+    pub(super) fn stored(identifiers: Vec<IdentifierTags>) -> Self {
+        Self {
+            by_tag: identifiers.iter().all(|it| it.id_type.is_none()),
+            ..Self::with(identifiers)
+        }
+    }
+
+    /// The borrower of a question about one tag.
+    pub(super) fn of_tag(tag: SubjectTag) -> Self {
+        Self::stored(vec![IdentifierTags::of_tag(tag, None)])
     }
 
     /// A registered customer, whose identifiers [`ReadContext::profile`] reads.
@@ -170,8 +182,7 @@ impl ReadContext {
 
     /// As [`Self::expand`], without blocking.
     pub(super) async fn with_customer(&self, borrower: Borrower) -> Result<Borrower, Status> {
-        let this = self.clone();
-        read_store(move || this.expand(borrower)).await
+        read_store(self, move |this| this.expand(borrower)).await
     }
 }
 
@@ -206,10 +217,7 @@ pub(super) fn name_borrower(
     let tags = current
         .chain(others)
         .take(MAX_IDENTIFIERS)
-        .map(|(id_type, tag)| v1::Identifier {
-            id_type: id_type.map_or_default(v1::IdType::from).into(),
-            by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
-        });
+        .map(|(id_type, tag)| tag_identifier(id_type, tag));
     let borrower = v1::Borrower {
         identifiers: tags.collect(),
         ..Default::default()

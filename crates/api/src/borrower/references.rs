@@ -18,8 +18,7 @@ use zeroize::Zeroizing;
 
 use super::{Borrower, Resolver};
 use crate::diagnostics::{ContainsIdentifier, Tolerated};
-use crate::requests;
-use crate::warning;
+use crate::{requests, warning};
 
 /// Shorter numbers occur in unrelated references by chance.
 const MIN_NUMBER_LENGTH: usize = 8;
@@ -112,10 +111,7 @@ impl Resolver {
             .customers
             .values()
             .flat_map(|row| row.identifier_tags(self.epoch));
-        Borrower {
-            identifiers: identifiers.collect(),
-            ..Borrower::default()
-        }
+        Borrower::with(identifiers.collect())
     }
 
     /// Checks the request's idempotency key.

@@ -13,14 +13,14 @@ use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, has_misr
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
 use tonic::Status;
 
-use super::super::{ReadContext, read_store};
 use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
 use super::references::Spellings;
 use super::{Borrower, MAX_IDENTIFIERS, MAX_SUBJECTS, Names, wipe_borrowers, wipe_identifiers};
 use crate::diagnostics::{Gap, SubjectError, Tolerated};
-use crate::requests::Validated;
-use crate::warning;
+use crate::requests::{Validated, invalid};
+use crate::responses::tag_identifier;
+use crate::{ReadContext, read_store, warning};
 
 /// What a call needs of a borrower. Placeholders beside a real identifier are always dropped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,8 +86,7 @@ impl ReadContext {
         let mut required = RequiredPeppers::default();
         if !references.is_empty() {
             required = self.peppers.required(&charters, now);
-            let this = self.clone();
-            let read = read_store(move || {
+            let read = read_store(self, move |this| {
                 for reference in references {
                     customers.extend(this.customer(&reference)?.map(|row| (reference, row)));
                 }
@@ -116,14 +115,14 @@ impl ReadContext {
     /// Resolves the fields `subject` and `borrower` of a request that only reads.
     pub(crate) async fn resolve(
         &self,
-        (subject, borrower): Fields<'_>,
-        usage: Usage,
+        subject: Option<&mut v1::Subject>,
+        borrower: Option<&mut v1::Borrower>,
         violations: &mut Violations,
-    ) -> Result<Option<Borrower>, Status> {
-        let resolver = self
-            .resolver(Names::of(subject.as_deref(), borrower.as_deref()))
-            .await?;
-        Ok(resolver.either("", (subject, borrower), usage, violations))
+    ) -> Result<(Resolver, Option<Borrower>), Status> {
+        let names = Names::of(subject.as_deref(), borrower.as_deref());
+        let resolver = self.resolver(names).await?;
+        let borrower = resolver.either("", (subject, borrower), Usage::Read, violations);
+        Ok((resolver, borrower))
     }
 
     /// Resolves the field `borrower` of a request that only reads, and need not name anybody.
@@ -135,8 +134,7 @@ impl ReadContext {
         if borrower.is_none() {
             return Ok(None);
         }
-        self.resolve((None, borrower), Usage::Read, violations)
-            .await
+        Ok(self.resolve(None, borrower, violations).await?.1)
     }
 }
 
@@ -213,16 +211,16 @@ impl Resolver {
 
     /// Resolves at most [`MAX_SUBJECTS`] subjects, each a person of their own.
     pub(crate) fn subjects(&self, subjects: &mut [v1::Subject]) -> Validated<Vec<Borrower>> {
-        let mut violations = Violations::default();
         let count = subjects.len();
         if count > MAX_SUBJECTS {
-            violations.add(
+            wipe_identifiers(subjects);
+            return Err(invalid(
                 "subjects",
                 format!("expected at most {MAX_SUBJECTS} subjects, got {count}"),
-            );
-            wipe_identifiers(subjects);
-            return violations.finish(None);
+            ));
         }
+
+        let mut violations = Violations::default();
         let resolved = subjects
             .iter_mut()
             .enumerate()
@@ -305,16 +303,12 @@ impl Resolver {
             dropped,
             ..self.of_identifiers(read)
         };
-        given
-            .identifiers
-            .extend(borrower.identifiers.iter().map(|identifier| {
-                v1::Identifier {
-                    id_type: identifier
-                        .id_type
-                        .map_or(0, |it| v1::IdType::from(it).into()),
-                    by: Some(v1::identifier::By::Tag(identifier.current.0.to_vec())),
-                }
-            }));
+        given.identifiers.extend(
+            borrower
+                .identifiers
+                .iter()
+                .map(|it| tag_identifier(it.id_type, it.current)),
+        );
         Some(borrower)
     }
 

@@ -8,7 +8,7 @@ use interlock_rules::timeline::EvaluationContext;
 use interlock_wire::v1;
 
 use super::suppressed_measure::suppressed_measure;
-use super::{Borrower, PersonDecision, PersonEvidence, Timing};
+use super::{Borrower, PersonDecision, PersonEvidence};
 use crate::ReadContext;
 use crate::responses::measure_number;
 
@@ -29,8 +29,15 @@ impl ReadContext {
         at: Time,
     ) -> Result<v1::SubjectDecision, LedgerError> {
         let profile = self.profile(borrower)?;
-        let person = self.decide(borrower, &profile, Timing::InForce, at);
-        Ok(self.result(&person, &self.evidence(&profile)?)?.1)
+        self.result_of(&self.decide(borrower, &profile, at))
+    }
+
+    /// The same for a person who has been decided. Blocks.
+    pub(crate) fn result_of(
+        &self,
+        person: &PersonDecision<'_>,
+    ) -> Result<v1::SubjectDecision, LedgerError> {
+        Ok(self.result(person, &self.evidence(person.profile)?)?.1)
     }
 
     /// The deciding tag and the person's decision, with its `result`. Blocks.

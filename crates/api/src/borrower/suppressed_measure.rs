@@ -25,7 +25,7 @@ pub(super) fn suppressed_measure(
     let mut most_severe = None;
 
     for number in disputed_loans(context, all)? {
-        let Some(loan) = context.evidence_reader(&charters).loan(&number)? else {
+        let Some(loan) = context.stored_loan(&number)? else {
             continue;
         };
 

@@ -11,13 +11,13 @@ use interlock_wire::{ErrorReason, Violations, refusal, timestamp};
 use prost::Message as _;
 use tonic::Status;
 
-use super::super::approvals::pending_ids;
-use super::super::write::{AuditEntry, AuditedChange};
-use super::super::{CaseworkService, ReadContext, read_store};
 use super::colleagues::{author, caller_name, deciding_role};
 use super::owners::Item;
 use super::records::REFERENCE_BYTES;
+use crate::approvals::pending_ids;
 use crate::requests::person::Origin;
+use crate::write::{AuditEntry, AuditedChange};
+use crate::{CaseworkService, ReadContext, read_store};
 
 /// The most items in one call.
 const MAX_ITEMS: usize = 1_000;
@@ -59,8 +59,7 @@ impl CaseworkService {
             ..Default::default()
         };
         let previous_owners = request.previous_owners.clone();
-        let this = self.clone();
-        for item in read_store(move || open_items(&this, &request)).await?? {
+        for item in read_store(self, move |this| open_items(&this, &request)).await?? {
             let current = owners.of(&item);
             if current.unwrap_or_default() == assignment.owner {
                 continue;

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
 
-use super::super::ReadContext;
-use super::super::review::audit_entry;
 use super::colleagues::SsoUsers;
-use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+use super::follower::{Progress, Summary, WINDOW, next_audit_entries};
 use super::own_requests::DecidedRequests;
 use super::owners::Owners;
+use crate::ReadContext;
+use crate::responses::instant;
 
 /// The audit log's name for `MarkRemedied`.
 pub(super) const REMEDIED: &str = "REMEDIED";
@@ -66,13 +66,8 @@ pub(super) fn remedy_detail(measure: Measure, ended: Time) -> AuditDetail {
 
 impl Summary for AuditIndex {
     fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
-        let from = number_key(self.last + 1);
-        let rows = context
-            .store
-            .range_from(Column::Audit, &from, ROWS_PER_STEP)?;
-        for (key, value) in &rows {
-            let entry = audit_entry(key, value);
-            self.last = self.last.max(entry.number);
+        let (entries, progress) = next_audit_entries(context, &mut self.last)?;
+        for entry in entries {
             if entry.at.is_some() {
                 self.acts.insert(entry.act.clone());
             }
@@ -89,7 +84,7 @@ impl Summary for AuditIndex {
             }
             self.entries.push_back((prefix(subject), entry.number));
             if entry.act == REMEDIED {
-                let ended = entry.ended_at.and_then(|at| interlock_wire::time(&at).ok());
+                let ended = instant(entry.ended_at);
                 self.remedied.extend(ended.map(|ended| (ended, subject)));
             }
         }
@@ -105,11 +100,7 @@ impl Summary for AuditIndex {
             self.remedied.pop_first();
         }
 
-        Ok(if rows.len() < ROWS_PER_STEP {
-            Progress::CaughtUp
-        } else {
-            Progress::Behind
-        })
+        Ok(progress)
     }
 }
 

@@ -14,16 +14,18 @@ use interlock_wire::{Violations, v1};
 use tonic::Status;
 use zeroize::Zeroizing;
 
-use super::super::activities::CountedPerson;
-use super::super::approvals::{PendingReviews, approvals_of};
-use super::super::borrower::{Borrower, Names, PersonEvidence, Timing, Usage, name_borrower};
-use super::super::platform::remove_reporters;
-use super::super::reports::Search;
-use super::super::review::audit_entry;
-use super::super::{CaseworkService, read_store};
 use super::View;
 use super::follower::Progress;
+use crate::activities::CountedPerson;
+use crate::approvals::{PendingReviews, approvals_of};
+use crate::borrower::{Borrower, Names, PersonEvidence, Usage, name_borrower};
+use crate::platform::remove_reporters;
 use crate::queries::disputable::disputable_flags;
+use crate::reports::Search;
+use crate::requests::invalid;
+use crate::responses::tag_identifier;
+use crate::review::audit_entry;
+use crate::{CaseworkService, read_store};
 
 /// The most entries in each list of a case.
 const MAX_LISTED: usize = 500;
@@ -38,14 +40,11 @@ impl CaseworkService {
         &self,
         reference: Zeroizing<String>,
     ) -> Result<v1::FindBorrowerResponse, Status> {
-        let mut violations = Violations::default();
         if reference.is_empty() {
-            violations.add("reference", "required, but not given");
+            return Err(invalid("reference", "required, but not given"));
         }
-        violations.finish(Some(()))?;
-        let this = self.clone();
         let entries = self.counted_records(&reference).await;
-        read_store(move || {
+        read_store(self, move |this| {
             Ok(v1::FindBorrowerResponse {
                 customer: this.customer(&reference)?.map(|_| by_customer(&reference)),
                 loan: this.borrower_of_loan(&reference)?,
@@ -59,8 +58,7 @@ impl CaseworkService {
         &self,
         number: &str,
     ) -> Result<Option<v1::Borrower>, LedgerError> {
-        let charters = self.charters.now();
-        let Some(loan) = self.evidence_reader(&charters).loan(number)? else {
+        let Some(loan) = self.stored_loan(number)? else {
             return Ok(None);
         };
         let identifiers = loan.identifiers();
@@ -98,10 +96,9 @@ impl CaseworkService {
                 .begin(&caller, texts, once(Some(borrower.preferred().current)))?;
 
         let (at, freshness) = self.freshness();
-        let this = self.clone();
         let may_review = caller.has_any(&[Role::Review]);
         let counted = self.counted_person(&borrower).await;
-        let read = read_store(move || {
+        let read = read_store(self, move |this| {
             let (mut case, search) =
                 this.read_case(&borrower, request.loan, &counted, &caller, at)?;
             case.notice = language
@@ -160,7 +157,7 @@ impl CaseworkService {
         explanation.borrower.iter_mut().for_each(remove_reporters);
 
         let profile = self.profile(borrower)?;
-        let person = self.decide(borrower, &profile, Timing::InForce, at);
+        let person = self.decide(borrower, &profile, at);
         if let Some(decision) = &mut explanation.decision {
             decision.attributes = self.attributes(&self.store, &profile, at)?.map(Box::new);
             let references = profile.customers.keys();
@@ -264,9 +261,9 @@ impl CaseworkService {
         let decide = |reference: &String| {
             let borrower = Borrower::of_customer(reference);
             let profile = self.profile(&borrower)?;
-            let person = self.decide(&borrower, &profile, Timing::InForce, at);
+            let person = self.decide(&borrower, &profile, at);
             Ok(v1::CustomerDecision {
-                result: self.result(&person, &self.evidence(&profile)?)?.1.result,
+                result: self.result_of(&person)?.result,
                 ..person.of_customer(reference, &self.required_peppers())
             })
         };
@@ -283,13 +280,12 @@ impl CaseworkService {
         tags: &BTreeSet<SubjectTag>,
         at: Time,
     ) -> Result<Vec<v1::AuditEntry>, Status> {
-        let this = self.clone();
         let caller = Caller::require()?;
         let (index, _) = self.summaries.audit.read(self).await?;
         let numbers = index.decisions.of(&caller, at);
         drop(index);
         let tags = tags.clone();
-        read_store(move || {
+        read_store(self, move |this| {
             let mut found = Vec::new();
             for number in numbers {
                 let entry = this.audit_entry(number)?;
@@ -312,7 +308,6 @@ impl CaseworkService {
         at: Time,
     ) -> Result<v1::GetCaseResponse, Status> {
         let (index, progress) = self.summaries.audit.read(self).await?;
-        let this = self.clone();
         let mut numbers: BTreeSet<u64> = index
             .candidates(&search.tags)
             .take(MAX_LISTED + 1)
@@ -321,7 +316,7 @@ impl CaseworkService {
         drop(index);
 
         numbers.extend(search.actions.keys());
-        read_store(move || {
+        read_store(self, move |this| {
             for key in numbers.into_iter().map(number_key) {
                 let entry = this
                     .store
@@ -361,10 +356,8 @@ fn preferred_identifier(borrower: &Borrower, evidence: &PersonEvidence) -> Optio
                 .id_type,
         )
     };
-    Some(v1::Identifier {
-        id_type: v1::IdType::from(preferred.id_type.or_else(flagged_as)?).into(),
-        by: Some(v1::identifier::By::Tag(preferred.current.0.to_vec())),
-    })
+    let id_type = preferred.id_type.or_else(flagged_as)?;
+    Some(tag_identifier(Some(id_type), preferred.current))
 }
 
 fn by_customer(reference: &str) -> v1::Borrower {

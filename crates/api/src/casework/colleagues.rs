@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_node::access::{Caller, SSO_PREFIX};
 use interlock_record::Time;
-use interlock_wire::time;
 use interlock_wire::v1::{self, Role};
 
-use super::super::CaseworkService;
+use crate::CaseworkService;
+use crate::responses::instant;
 
 /// The most entries of [`SsoUsers`]. Further people are not offered as owners.
 const MAX_SSO_USERS: usize = 10_000;
@@ -26,7 +26,7 @@ impl SsoUsers {
             (_, "APPROVAL_GRANTED") if is_by_user => (Role::Review, &entry.person),
             _ => return,
         };
-        if let Some(at) = entry.at.and_then(|at| time(&at).ok()) {
+        if let Some(at) = instant(entry.at) {
             self.insert(role, name, at);
         }
     }
@@ -66,7 +66,7 @@ impl CaseworkService {
     pub(super) fn colleagues(&self, role: Role, sso_users: &SsoUsers) -> BTreeSet<String> {
         let mut names = sso_users.with(role);
         for token in self.tokens.list() {
-            let expires_at = token.expires_at.and_then(|at| time(&at).ok());
+            let expires_at = instant(token.expires_at);
             let is_valid = expires_at.is_none_or(|at| self.now() < at);
             // Under four eyes, an unmarked token can decide nothing.
             let is_staff = !token.person.is_empty() || !(token.backend || self.settings.four_eyes);

@@ -5,17 +5,16 @@ use interlock_engine::replica::LoanIndex;
 use interlock_wire::v1;
 use tonic::Status;
 
-use super::super::approvals::pending_reinstatements;
-use super::super::{CaseworkService, read_store};
+use crate::approvals::pending_reinstatements;
 use crate::queries::absent::describe_list;
+use crate::{CaseworkService, read_store};
 
 /// The most loans in the list.
 const MAX_LISTED: usize = 1_000;
 
 impl CaseworkService {
     pub(super) async fn loans_to_decide(&self) -> Result<v1::ListDisputedLoansResponse, Status> {
-        let this = self.clone();
-        read_store(move || {
+        read_store(self, move |this| {
             let disputed = this.disputed_loans()?;
             let absent_rows = LoanIndex::Absent.loans(&this.store, MAX_LISTED + 1)?;
             let more = disputed.len().max(absent_rows.len()) > MAX_LISTED;

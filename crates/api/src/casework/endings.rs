@@ -18,10 +18,10 @@ use interlock_wire::v1;
 use jiff::civil::Date;
 use tonic::Status;
 
-use super::super::ReadContext;
-use super::super::borrower::Borrower;
 use super::Summaries;
 use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
+use crate::ReadContext;
+use crate::borrower::Borrower;
 
 /// How many days of locks are counted, including today.
 pub(super) const DAYS: u8 = 14;

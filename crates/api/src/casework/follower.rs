@@ -7,14 +7,14 @@ use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{EntryFilter, JournalEntry, REMEDY_WINDOW, read_retained_journal};
 use interlock_node::access::Caller;
 use interlock_record::{Span, Time};
-use interlock_wire::{ErrorReason, refusal_for_now};
+use interlock_wire::{ErrorReason, refusal_for_now, v1};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tonic::Status;
 
-use super::super::{CALLS, CaseworkService, ReadContext, read_store_in, turn};
 use crate::queries::journal_stream::last_recorded_before;
+use crate::{CALLS, ReadContext, read_store_in, turn};
 
 /// How far back summaries of the journal reach.
 pub(super) const WINDOW: Span = REMEDY_WINDOW;
@@ -120,6 +120,22 @@ async fn advance<S: Summary>(
     .await
 }
 
+/// Reads the next audit entries after the number `last`, and moves that on. Blocks.
+pub(super) fn next_audit_entries(
+    context: &ReadContext,
+    last: &mut u64,
+) -> Result<(Vec<v1::AuditEntry>, Progress), LedgerError> {
+    let entries = context.audit_entries(*last + 1, ROWS_PER_STEP)?;
+    *last = entries.iter().map(|it| it.number).fold(*last, u64::max);
+
+    let progress = if entries.len() < ROWS_PER_STEP {
+        Progress::CaughtUp
+    } else {
+        Progress::Behind
+    };
+    Ok((entries, progress))
+}
+
 /// A position in the journal. It starts [`WINDOW`] ago.
 #[derive(Debug, Default)]
 pub(super) struct JournalCursor {
@@ -138,7 +154,7 @@ impl JournalCursor {
         context: &ReadContext,
         filter: EntryFilter,
     ) -> Result<(Vec<JournalEntry>, Progress), LedgerError> {
-        let end = *context.writer.watch_journal().borrow();
+        let end = context.journal_end();
         let last = match self.last {
             Some(last) => last,
             None => last_recorded_before(&context.store, context.now().minus(WINDOW), end)?,
@@ -155,18 +171,6 @@ impl JournalCursor {
                 Progress::CaughtUp
             },
         ))
-    }
-}
-
-impl CaseworkService {
-    /// The start of a day in the node's time zone.
-    pub(super) fn start_of(&self, day: Date) -> Option<Time> {
-        Time::from_micros(
-            day.to_zoned_datetime(self.time_zone.clone())
-                .ok()?
-                .timestamp()
-                .as_microsecond(),
-        )
     }
 }
 

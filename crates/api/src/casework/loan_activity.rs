@@ -5,26 +5,25 @@ use interlock_engine::replica::{activities_of_case, subject_evidence};
 use interlock_record::{ActivityKind, SubjectTag};
 use interlock_rules::timeline::disproved_at;
 use interlock_wire::counter::time;
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_wire::{timestamp, v1};
 use tonic::Status;
 
-use super::super::{CaseworkService, read_store};
+use crate::activities::tags_of_loan;
+use crate::requests::invalid;
+use crate::{CaseworkService, read_store};
 
 impl CaseworkService {
     pub(super) async fn loan_activity(
         &self,
         loan: String,
     ) -> Result<v1::ListLoanActivityResponse, Status> {
-        let mut violations = Violations::default();
         if loan.is_empty() {
-            violations.add("loan", "required, but not given");
+            return Err(invalid("loan", "required, but not given"));
         }
-        violations.finish(Some(()))?;
 
-        let this = self.clone();
         let number = loan.clone();
-        let (tags, mut activities) = read_store(move || {
-            let tags = this.tags_of_loan(&number)?;
+        let (tags, mut activities) = read_store(self, move |this| {
+            let tags = tags_of_loan(&this, &number)?;
             let activities = this.activity_in_feeds(&number, &tags)?;
             Ok((tags, activities))
         })
@@ -32,13 +31,6 @@ impl CaseworkService {
 
         activities.extend(self.activity_at_counter(&loan, &tags).await?);
         Ok(v1::ListLoanActivityResponse { activities })
-    }
-
-    /// Blocks.
-    fn tags_of_loan(&self, number: &str) -> Result<Vec<SubjectTag>, LedgerError> {
-        let loan = self.evidence_reader(&self.charters.now()).loan(number)?;
-        let identifiers = loan.map_or_default(|it| it.identifiers());
-        Ok(identifiers.into_iter().flat_map(|it| it.all).collect())
     }
 
     /// Blocks.

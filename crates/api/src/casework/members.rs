@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, VecDeque};
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, journal_floor, read_retained_journal,
-    record_at, subject_evidence,
 };
 use interlock_record::{
     Entry, FeedId, MemberId, Outcome, Position, Span, Statement, StatementId, SubjectTag, Time,
@@ -18,9 +17,10 @@ use interlock_wire::{timestamp, v1};
 use jiff::civil::Date;
 use tonic::Status;
 
-use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::{JournalCursor, Progress, Summary, WINDOW, date_of};
 use crate::queries::journal_stream::last_recorded_before;
+use crate::queries::records::verified_record;
+use crate::{CaseworkService, ReadContext, read_store};
 
 /// A flag can be journaled before its own time if its issuer's clock is ahead.
 const CLOCK_ALLOWANCE: Span = Span::from_days(1);
@@ -329,8 +329,7 @@ impl MemberTally {
 
 impl CaseworkService {
     pub(super) async fn member_records(&self) -> Result<v1::ListMembersResponse, Status> {
-        let store = self.store.clone();
-        let start = read_store(move || {
+        let start = read_store(&self.store, move |store| {
             let first = read_retained_journal(&store, 1, 1, EntryFilter::All)?
                 .entries
                 .pop();
@@ -380,7 +379,7 @@ fn evidence_around(
     subject: Option<SubjectTag>,
 ) -> Result<SubjectEvidence, LedgerError> {
     match subject {
-        Some(subject) => subject_evidence(&context.store, &context.charters.now(), subject),
+        Some(subject) => context.evidence_on(subject),
         None => context.evidence_with(id),
     }
 }
@@ -390,10 +389,10 @@ fn recall_of_mistakes(
     store: &Store,
     (feed, sequence, index): (FeedId, u64, u32),
 ) -> Result<Option<(Time, Time)>, LedgerError> {
-    let Some(row) = record_at(store, feed, sequence)? else {
+    let Some(record) = verified_record(store, feed, sequence)? else {
         return Ok(None);
     };
-    let record = row.verified()?;
+
     let bytes = record
         .signed()
         .body

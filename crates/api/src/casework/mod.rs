@@ -21,6 +21,8 @@ mod views;
 
 use std::sync::Arc;
 
+use interlock_node::access::{Caller, TokenStore};
+use interlock_node::storage::lookup_log::RequiredField;
 use interlock_wire::v1;
 use interlock_wire::v1::casework_server::Casework;
 use tonic::{Request as Call, Response};
@@ -32,12 +34,9 @@ use self::members::MemberTally;
 use self::untold::Untold;
 use self::views::RecentViews;
 pub(super) use self::views::View;
-use interlock_node::access::{Caller, TokenStore};
-use interlock_node::storage::lookup_log::RequiredField;
-
-use super::reports::audit_page;
-use super::{ReadContext, Reply, WriteContext, deref_to_read_context};
+use crate::reports::audit_page;
 use crate::requests::person;
+use crate::{Reply, WriteContext, deref_to_read_context};
 
 /// The summaries behind the service. Each stays empty until a call needs it.
 #[derive(Default)]
@@ -54,7 +53,6 @@ pub(crate) struct Summaries {
 /// The `Casework` service.
 #[derive(Clone)]
 pub(crate) struct CaseworkService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// In-memory summaries of the journal and the audit log.
     pub summaries: Arc<Summaries>,
@@ -198,8 +196,8 @@ impl Casework for CaseworkService {
     }
 
     async fn set_owner(&self, call: Call<v1::SetOwnerRequest>) -> Reply<v1::SetOwnerResponse> {
-        let origin = person::origin(&call, self.country)?;
-        Box::pin(self.assign(call.into_inner(), origin)).await?;
+        let (origin, request) = self.accept(call)?;
+        Box::pin(self.assign(request, origin)).await?;
         Ok(Response::new(v1::SetOwnerResponse {}))
     }
 

@@ -6,16 +6,16 @@ use interlock_engine::ledger::{DisputeOf, LedgerError};
 use interlock_engine::local::Actor;
 use interlock_node::access::Caller;
 use interlock_wire::v1::Role;
-use interlock_wire::{ErrorReason, Violations, refusal, refusal_for_now, timestamp, v1};
+use interlock_wire::{ErrorReason, refusal, refusal_for_now, timestamp, v1};
 use tonic::Status;
 
-use super::super::write::{AuditEntry, AuditedChange};
-use super::super::{CaseworkService, read_store, shutting_down};
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
 use super::follower::{Progress, WINDOW, date_of};
 use crate::requests::person::{self, Origin};
-use crate::responses;
+use crate::responses::start_of_day;
+use crate::write::{AuditEntry, AuditedChange};
+use crate::{CaseworkService, read_store, responses, shutting_down};
 
 /// Queued measures and disputes are each counted up to this number.
 const MAX_COUNTED: usize = 100_000;
@@ -26,18 +26,16 @@ const COUNTING_RETRY: Duration = Duration::from_secs(1);
 
 impl CaseworkService {
     pub(super) async fn overview(&self) -> Result<v1::GetOverviewResponse, Status> {
-        let this = self.clone();
-        let mut overview = read_store(move || this.dispute_counts_by_issuer()).await?;
+        let mut overview = read_store(self, |this| this.dispute_counts_by_issuer()).await?;
         if !Caller::require()?.has_any(&[Role::Review]) {
             return Ok(overview);
         }
-        let this = self.clone();
-        overview.queued = read_store(move || this.waiting_measures(MAX_COUNTED))
+        overview.queued = read_store(self, move |this| this.waiting_measures(MAX_COUNTED))
             .await?
             .count as u64;
         // Staff answer the brake for this number of people, so it must be current.
         if self.settings.brake.is_some() {
-            let report = self.writer.report().await.map_err(|_| shutting_down())?;
+            let report = self.report().await?;
             overview.braked = report.brake.waiting.min(overview.queued);
         }
 
@@ -51,7 +49,7 @@ impl CaseworkService {
             let day = today.saturating_sub(jiff::Span::new().days(days_ago));
             let counts = endings.days.get(&day).copied().unwrap_or_default();
             overview.days.push(v1::LockDay {
-                start: self.start_of(day).map(timestamp),
+                start: start_of_day(day, &self.time_zone).map(timestamp),
                 ..counts
             });
         }
@@ -84,9 +82,7 @@ impl CaseworkService {
         request: &v1::MarkRemediedRequest,
         origin: Origin,
     ) -> Result<(), Status> {
-        let mut violations = Violations::default();
-        let person = person::required(&request.by, &request.why, &origin, &mut violations);
-        let person = violations.finish(person)?;
+        let person = person::named(&request.by, &request.why, &origin)?;
         let this = self.clone();
         let id = request.id;
         // On its own task, so that the lock outlives a caller who disconnects.

@@ -5,12 +5,13 @@ use std::collections::VecDeque;
 use interlock_engine::ledger::LedgerError;
 use interlock_node::access::Caller;
 use interlock_record::{Span, Time};
-use interlock_wire::{time, v1};
+use interlock_wire::v1;
 use tonic::Status;
 
-use super::super::approvals::{audited_request, own_approvals};
-use super::super::{CaseworkService, ReadContext, read_store};
 use super::follower::Progress;
+use crate::approvals::{audited_request, own_approvals};
+use crate::responses::{instant, person_or_account};
+use crate::{CaseworkService, ReadContext, read_store};
 
 /// How long a decided request is listed.
 const LISTED_FOR: Span = Span::from_days(14);
@@ -51,11 +52,7 @@ impl DecidedRequests {
             return Ok(());
         }
         let start = context.now().minus(LISTED_FOR);
-        if let Some(at) = entry
-            .at
-            .and_then(|at| time(&at).ok())
-            .filter(|at| *at >= start)
-        {
+        if let Some(at) = instant(entry.at).filter(|at| *at >= start) {
             let v1::AuditEntry { by, person, .. } = context.audit_entry(entry.approval)?;
             self.0.push_back(DecidedRequest {
                 number: entry.number,
@@ -87,25 +84,20 @@ impl DecidedRequests {
 
 impl CaseworkService {
     pub(super) async fn own_requests(&self) -> Result<v1::ListOwnRequestsResponse, Status> {
-        let this = self.clone();
         let caller = Caller::require()?;
         let (audit, progress) = self.summaries.audit.read(self).await?;
         let numbers = audit.decisions.of(&caller, self.now());
         drop(audit);
 
-        read_store(move || {
+        read_store(self, move |this| {
             let mut decided = Vec::new();
             for number in numbers.iter().take(MAX_LISTED) {
                 let entry = this.audit_entry(*number)?;
                 decided.push(v1::DecidedRequest {
                     request: Some(visible(audited_request(&this, entry.approval)?, &caller)),
+                    by: person_or_account(&entry),
                     outcome: entry.act,
                     withdrawn: entry.withdrawn,
-                    by: if entry.person.is_empty() {
-                        entry.by
-                    } else {
-                        entry.person
-                    },
                     why: entry.why,
                     at: entry.at,
                 });

@@ -11,11 +11,11 @@ use interlock_wire::time;
 use interlock_wire::v1::{self, Role};
 use tonic::Status;
 
-use super::super::approvals::pending_ids;
-use super::super::{CaseworkService, ReadContext, decode_row, read_store};
 use super::colleagues::{author, caller_name};
 use super::follower::Progress;
+use crate::approvals::pending_ids;
 use crate::queries::disputes::listed_dispute;
+use crate::{CaseworkService, ReadContext, decode_row, read_store};
 
 /// The most owned items that are remembered. That many fit in one response.
 const MAX_OWNED: usize = 20_000;
@@ -142,8 +142,8 @@ impl CaseworkService {
         let mut owners = audit.owners.clone();
         drop(audit);
 
-        let this = self.clone();
-        let owners = read_store(move || owners.retain_open(&this).map(|()| owners)).await?;
+        let owners =
+            read_store(self, move |this| owners.retain_open(&this).map(|()| owners)).await?;
 
         let may_review = caller.has_any(&[Role::Review]);
         let mut response = v1::ListOwnersResponse {

@@ -11,7 +11,7 @@ use interlock_rules::timeline::{DisputeState, EvaluationContext, dispute_state, 
 use interlock_wire::methods::Method;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::preview_action_request::Action as Asked;
-use interlock_wire::{Violations, time, v1};
+use interlock_wire::{Violations, v1};
 use tonic::{Request as Call, Response, Status};
 
 use super::View;
@@ -21,8 +21,9 @@ use crate::borrower::{Borrower, Names};
 use crate::governance::check_revives_nothing;
 use crate::platform::preview_recall;
 use crate::platform::protect::{no_marker, protection};
-use crate::requests::person::{self, Origin};
-use crate::requests::{self, Draft, FlagRules};
+use crate::requests::person::Origin;
+use crate::requests::{self, Draft};
+use crate::responses::instant;
 use crate::review::actions::{ActionRequest, decision_on, read_action};
 use crate::write::WritePreview;
 use crate::{CaseworkService, ReadContext, Reply, read_store};
@@ -43,8 +44,7 @@ impl CaseworkService {
         call: Call<v1::PreviewActionRequest>,
     ) -> Reply<v1::PreviewActionResponse> {
         let caller = Caller::require()?;
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let texts = (take(&mut request.purpose), take(&mut request.consent));
         self.resolver(Names::default())
             .await?
@@ -79,7 +79,7 @@ impl CaseworkService {
             effect,
             state,
         } = self.write.preview(write, WriteMode::Preview).await?;
-        let after = self.with_store(self.store.with_changes(state.changes));
+        let after = self.with_changes(state.changes);
         let now = self.now();
 
         let mut response = v1::PreviewActionResponse {
@@ -112,10 +112,11 @@ impl CaseworkService {
             response.before = Some(before);
 
             if let Some(flag) = disputed {
-                let after = after.clone();
                 let borrower = borrower.clone();
-                let may_extend = move || issuer_may_extend(&after, flag, &borrower, then);
-                response.issuer_may_extend = read_store(may_extend).await?;
+                let may_extend = read_store(&after, move |after| {
+                    issuer_may_extend(&after, flag, &borrower, then)
+                });
+                response.issuer_may_extend = may_extend.await?;
             }
 
             let decision = decision_on(&after, borrower.clone(), then).await?;
@@ -123,7 +124,7 @@ impl CaseworkService {
                 .own
                 .as_ref()
                 .filter(|it| it.announced > it.effective);
-            if let Some(at) = delayed.and_then(|it| time(it.effective_until.as_ref()?).ok()) {
+            if let Some(at) = delayed.and_then(|it| instant(it.effective_until)) {
                 response.after_notice = Some(decision_on(&after, borrower, at).await?);
             }
             response.after = Some(decision);
@@ -287,10 +288,7 @@ impl CaseworkService {
             .as_ref()
             .map_or_default(|it| it.identifiers.clone());
         let borrower = match borrower {
-            None => self
-                .subject_of_target(&statement)
-                .await?
-                .map(Borrower::of_tag),
+            None => self.borrower_of_target(&statement).await?,
             named => named,
         };
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
@@ -303,21 +301,9 @@ impl CaseworkService {
         request.idempotency_key.clear();
         // Leaving out a malformed flag would shift the outcomes of the others.
         request.partial = false;
-        let subjects = request
-            .flags
-            .iter()
-            .filter_map(|draft| draft.subject.as_ref());
-        let names = Names::default().subjects(subjects);
-        let resolver = self.resolver(names).await?;
-        let rules = FlagRules {
-            latest: self.latest_observation(),
-            needs_notice: self.needs_notice,
-        };
-        let drafts = requests::flags(&resolver, &mut request, rules)?.statements;
-        let first = drafts.first().map(|it| Borrower {
-            identifiers: it.borrower.clone(),
-            ..Borrower::default()
-        });
+        let (_, flags) = self.read_flags(&mut request, self.needs_notice).await?;
+        let drafts = flags.statements;
+        let first = drafts.first().map(|it| Borrower::with(it.borrower.clone()));
         self.signed_write(drafts, first)
     }
 
@@ -326,10 +312,7 @@ impl CaseworkService {
         let erase = requests::erase(&request)?;
         check_revives_nothing(self, &erase).await?;
         let statement = Statement::Erase(erase);
-        let borrower = self
-            .subject_of_target(&statement)
-            .await?
-            .map(Borrower::of_tag);
+        let borrower = self.borrower_of_target(&statement).await?;
         self.signed_write(vec![Draft::new(0, statement, Vec::new())], borrower)
     }
 
@@ -361,18 +344,19 @@ impl CaseworkService {
         })
     }
 
-    /// The subject of the real or simulated flag that a statement names.
-    async fn subject_of_target(&self, statement: &Statement) -> Result<Option<SubjectTag>, Status> {
+    /// The borrower of the real or simulated flag that a statement names.
+    async fn borrower_of_target(&self, statement: &Statement) -> Result<Option<Borrower>, Status> {
         let Some(id) = statement.target() else {
             return Ok(None);
         };
 
-        let store = self.store.clone();
-        read_store(move || match store.get(Column::Simulated, &id.0)? {
-            Some(tag) => Ok(SubjectTag::from_slice(&tag)),
-            None => subject_of(&store, id),
-        })
-        .await
+        let subject = read_store(&self.store, move |store| {
+            match store.get(Column::Simulated, &id.0)? {
+                Some(tag) => Ok(SubjectTag::from_slice(&tag)),
+                None => subject_of(&store, id),
+            }
+        });
+        Ok(subject.await?.map(Borrower::of_tag))
     }
 }
 

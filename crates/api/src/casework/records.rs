@@ -1,17 +1,18 @@
 //! Finds flags, applications and loans by the short reference that notices and the console show.
 
 use interlock_engine::ledger::rows::LogRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key, place_of_target};
+use interlock_engine::ledger::{
+    Column, Ledger as _, LedgerError, number_key, place_of_target, row,
+};
 use interlock_engine::replica::subject_of;
 use interlock_node::counter::UnsealedEntry;
 use interlock_record::{Statement, StatementId, SubjectTag, hex, statement_id, unhex};
-use interlock_wire::counter::list::Of;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::activities::entries_with;
-use super::super::borrower::Borrower;
-use super::super::{CaseworkService, decode_row, read_store};
+use crate::activities::entries_with;
+use crate::borrower::Borrower;
+use crate::{CaseworkService, read_store};
 
 /// A record reference is this many bytes from the start of a statement's id.
 pub(super) const REFERENCE_BYTES: usize = 4;
@@ -40,10 +41,9 @@ impl CaseworkService {
         let prefix = violations.check("reference", prefix);
         let prefix = violations.finish(prefix)?;
 
-        let at_counter = self.entry_ids(prefix.clone()).await;
-        let this = self.clone();
+        let at_counter = entries_with(self, prefix.clone()).await;
         let reference = digits.clone();
-        let mut ids = read_store(move || {
+        let mut ids = read_store(self, move |this| {
             let borrower = borrower.map(|it| this.expand(it)).transpose()?;
             let tags: Vec<_> = borrower.iter().flat_map(Borrower::tags).collect();
             this.statements_with(&prefix, &reference, &tags)
@@ -54,24 +54,14 @@ impl CaseworkService {
             Ok(entries) => ids.extend(
                 entries
                     .into_iter()
-                    .filter(|it| hex(it).starts_with(&digits)),
+                    .map(|it| it.id)
+                    .filter(|id| hex(id).starts_with(&digits)),
             ),
             // An outage of the counter must not keep staff from disputing a flag.
             Err(_) if !ids.is_empty() => {}
             Err(outage) => return Err(outage),
         }
         Ok(v1::FindRecordsResponse { ids })
-    }
-
-    /// The ids of this member's entries at the counter that begin with `prefix`.
-    async fn entry_ids(&self, prefix: Vec<u8>) -> Result<Vec<Vec<u8>>, Status> {
-        let Some(counter) = self.counter()? else {
-            return Ok(Vec::new());
-        };
-        let listed = counter
-            .list(&self.counter_context, Of::Prefix(prefix), Vec::new(), 1)
-            .await?;
-        Ok(listed.entries.into_iter().map(|it| it.id).collect())
     }
 
     /// The statements that `digits` may stand for. `named` has the tags of the request's borrower. Blocks.
@@ -96,12 +86,13 @@ impl CaseworkService {
         Ok(found)
     }
 
-    /// This member's entries at the counter with this reference.
+    /// This member's entries at the counter with this reference. Empty while it is unavailable.
     pub(super) async fn counted_records(&self, reference: &str) -> Vec<UnsealedEntry> {
         let Some(prefix) = id_prefix(reference) else {
             return Vec::new();
         };
-        entries_with(self, prefix).await
+        let entries = entries_with(self, prefix).await.unwrap_or_default();
+        entries.iter().filter_map(|it| self.unseal(it)).collect()
     }
 
     /// The records with this reference that concern this member, after `entries`. Blocks.
@@ -134,10 +125,10 @@ impl CaseworkService {
             let Some((arrival, index)) = place_of_target(&key) else {
                 continue;
             };
-            let Some(row) = self.store.get(Column::Log, &number_key(arrival))? else {
+            let Some(logged) = row::<LogRow>(&self.store, &number_key(arrival))? else {
                 continue;
             };
-            let record = decode_row::<LogRow>(&row)?.verified()?;
+            let record = logged.verified()?;
             ids.push(statement_id(&record.id(), index));
         }
         Ok(ids)

@@ -6,10 +6,9 @@ use interlock_record::{SubjectTag, Time, unhex};
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::borrower::{Borrower, Names, Timing};
-use super::super::review::pages::{ANY_PAGE, filtered_page};
-use super::super::{CaseworkService, read_store};
-use crate::requests;
+use crate::borrower::{Borrower, Names};
+use crate::review::pages::{ANY_PAGE, filtered_page};
+use crate::{CaseworkService, read_store, requests};
 
 impl CaseworkService {
     pub(super) async fn restricted_customers(
@@ -44,9 +43,8 @@ impl CaseworkService {
             .await?
             .check_lookup_texts(&texts, &[])?;
 
-        let this = self.clone();
         let at = self.now();
-        let read = read_store(move || {
+        let read = read_store(self, move |this| {
             filtered_page(
                 &this.store,
                 (Column::Local, &from, BRAKED),
@@ -85,8 +83,8 @@ impl CaseworkService {
         let Some(preferred) = profile.identifiers.first() else {
             return Ok(None);
         };
-        let person = self.decide(&borrower, &profile, Timing::InForce, at);
-        let (_, decision) = self.result(&person, &self.evidence(&profile)?)?;
+        let person = self.decide(&borrower, &profile, at);
+        let decision = self.result_of(&person)?;
         let customer = v1::RestrictedCustomer {
             reference: reference.to_owned(),
             apply: decision.apply,

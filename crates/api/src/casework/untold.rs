@@ -9,18 +9,20 @@ use interlock_engine::replica::subject_evidence;
 use interlock_node::access::Caller;
 use interlock_record::{Outcome, Span, SubjectTag, Time, hex};
 use interlock_rules::timeline::Disputes;
+use interlock_wire::v1;
 use interlock_wire::v1::Role;
-use interlock_wire::{Violations, time, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
-use super::super::activities::opened_disputes;
-use super::super::approvals::is_requester;
-use super::super::review::audit_entry;
-use super::super::write::{AuditEntry, AuditedChange};
-use super::super::{CaseworkService, ReadContext, read_store};
-use super::follower::{Progress, ROWS_PER_STEP, Summary, WINDOW};
+use super::follower::{Progress, Summary, WINDOW, next_audit_entries};
+use crate::activities::opened_disputes;
+use crate::approvals::is_requester;
+use crate::requests::checked;
 use crate::requests::person::{self, Origin};
+use crate::responses::instant;
+use crate::review::audit_entry;
+use crate::write::{AuditEntry, AuditedChange};
+use crate::{CaseworkService, ReadContext, read_store};
 
 /// The audit log's name for `MarkTold`.
 const BORROWER_TOLD: &str = "BORROWER_TOLD";
@@ -61,19 +63,12 @@ type Opened = BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>;
 
 impl Summary for Untold {
     fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
-        let rows =
-            context
-                .store
-                .range_from(Column::Audit, &number_key(self.last + 1), ROWS_PER_STEP)?;
+        let (entries, progress) = next_audit_entries(context, &mut self.last)?;
         // A dispute opens well before its result.
         let start = context.now().minus(WINDOW).minus(WINDOW);
 
-        for entry in rows.iter().map(|(key, value)| audit_entry(key, value)) {
-            self.last = self.last.max(entry.number);
-            let at = entry
-                .at
-                .and_then(|at| time(&at).ok())
-                .filter(|at| *at >= start);
+        for entry in &entries {
+            let at = instant(entry.at).filter(|at| *at >= start);
             let Some((subject, at)) = SubjectTag::from_slice(&entry.subject).zip(at) else {
                 continue;
             };
@@ -81,7 +76,7 @@ impl Summary for Untold {
             match entry.act.as_str() {
                 BORROWER_TOLD => _ = self.told.insert(id(subject, &entry.detail), at),
                 "DISPUTE" => _ = self.cases.insert(entry.number, (subject, Kind::Dispute)),
-                act if DECIDED.contains(&act) && concerns_borrower(&entry) => {
+                act if DECIDED.contains(&act) && concerns_borrower(entry) => {
                     self.cases.insert(entry.number, (subject, Kind::Approval));
                 }
                 _ => {}
@@ -92,25 +87,21 @@ impl Summary for Untold {
             }
         }
 
-        if !rows.is_empty() {
+        if !entries.is_empty() {
             self.told.retain(|_, at| *at >= start);
         }
-        Ok(if rows.len() < ROWS_PER_STEP {
-            Progress::CaughtUp
-        } else {
-            Progress::Behind
-        })
+        Ok(progress)
     }
 }
 
 impl Untold {
-    /// Collects the caller's untold results until they are `enough`, and forgets finished cases. Blocks.
+    /// Collects the caller's untold results until they exceed `most`, and forgets finished cases. Blocks.
     fn collect(
         &mut self,
         context: &ReadContext,
         caller: &Caller,
         opened: Option<&Opened>,
-        enough: impl Fn(&[Described]) -> bool,
+        most: usize,
     ) -> Result<Vec<Described>, LedgerError> {
         let mut found = Vec::new();
         let mut seen = BTreeSet::new();
@@ -151,7 +142,7 @@ impl Untold {
             }
 
             finished.extend(is_finished.then_some(number));
-            if enough(&found) {
+            if found.len() > most {
                 break;
             }
         }
@@ -219,7 +210,7 @@ fn disputes(
         .chain(counted.into_iter().flatten().cloned());
     let results = all.filter(|it| it.opened_here).map(|mut dispute| {
         dispute.subject = subject.0.to_vec();
-        let closed_at = dispute.closed_at.and_then(|at| time(&at).ok());
+        let closed_at = instant(dispute.closed_at);
         let about = if dispute.flag.is_empty() {
             // The role `dispute` may not list this member's applications.
             dispute.case_ref.clear();
@@ -243,10 +234,7 @@ fn disputes(
 }
 
 fn is_recent(context: &ReadContext, number: u64) -> Result<bool, LedgerError> {
-    let at = context
-        .audit_entry(number)?
-        .at
-        .and_then(|at| time(&at).ok());
+    let at = instant(context.audit_entry(number)?.at);
     Ok(at > Some(context.now().minus(Span::from_days(1))))
 }
 
@@ -258,8 +246,9 @@ fn approval(
     let Some(row) = context.store.get(Column::Audit, &key)? else {
         return Ok(Vec::new());
     };
+
     let entry = audit_entry(&key, &row);
-    let at = entry.at.and_then(|at| time(&at).ok());
+    let at = instant(entry.at);
     let result = v1::UntoldResult {
         approval: Some(entry),
         ..Default::default()
@@ -286,13 +275,10 @@ impl CaseworkService {
                 more: true,
             });
         }
-        let this = self.clone();
         let caller = Caller::require()?;
         let opened = opened_disputes(self).await.ok();
-        read_store(move || {
-            let found = untold.collect(&this, &caller, opened.as_ref(), |found| {
-                found.len() > MAX_LISTED
-            })?;
+        read_store(self, move |this| {
+            let found = untold.collect(&this, &caller, opened.as_ref(), MAX_LISTED)?;
             Ok(v1::ListUntoldResponse {
                 more: found.len() > MAX_LISTED || untold.is_truncated || opened.is_none(),
                 results: found
@@ -310,9 +296,7 @@ impl CaseworkService {
         request: &v1::MarkToldRequest,
         origin: Origin,
     ) -> Result<(), Status> {
-        let mut violations = Violations::default();
-        let person = person::required(&request.by, &request.why, &origin, &mut violations);
-        let person = violations.finish(person)?;
+        let person = person::named(&request.by, &request.why, &origin)?;
         let id = request.id;
 
         let _marking = self.summaries.marking.lock().await;
@@ -322,23 +306,19 @@ impl CaseworkService {
             return Ok(());
         }
 
-        let this = self.clone();
         let caller = Caller::require()?;
         let opened = opened_disputes(self).await.ok();
+
         // Newer results may have pushed it out of the list since the caller read that.
-        let listed = move || {
-            untold.collect(&this, &caller, opened.as_ref(), |found| {
-                found.len() > 4 * MAX_LISTED
-            })
-        };
-        let found = read_store(listed)
+        let listed = read_store(self, move |this| {
+            untold.collect(&this, &caller, opened.as_ref(), 4 * MAX_LISTED)
+        });
+        let found = listed
             .await?
             .into_iter()
             .find(|(result, _)| result.id == id);
 
-        let mut violations = Violations::default();
-        let found = violations.check("id", found.ok_or("expected the id of a listed result"));
-        let (result, detail) = violations.finish(found)?;
+        let (result, detail) = checked("id", found.ok_or("expected the id of a listed result"))?;
         let subject = SubjectTag::from_slice(&result.subject);
         let entry = AuditEntry {
             person,

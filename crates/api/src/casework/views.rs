@@ -3,13 +3,14 @@
 
 use std::collections::VecDeque;
 use std::iter::once;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use interlock_node::access::Caller;
 use interlock_node::storage::lookup_log::PendingLookup;
 use interlock_record::{Span, SubjectTag, Time};
 
-use super::super::borrower::Borrower;
+use crate::borrower::Borrower;
+use crate::lock;
 
 /// How long an entry of the look-up log covers previews.
 const COVERED_FOR: Span = Span::from_secs(60);
@@ -42,7 +43,7 @@ impl View {
 impl RecentViews {
     /// Whether the log already has an entry that differs only slightly in time.
     pub(crate) fn covers(&self, view: &View, apply: i32, now: Time) -> bool {
-        let views = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let views = lock(&self.0);
         views.iter().any(|(logged, shown, at)| {
             logged == view && *shown == apply && (*at..at.plus(COVERED_FOR)).contains(&now)
         })
@@ -51,7 +52,7 @@ impl RecentViews {
     /// Writes a view to the log, and remembers it unless its caller has no name to be recognised by.
     pub(crate) fn log(&self, pending: PendingLookup, view: View, apply: i32, at: Time) {
         if pending.will_be_logged() && view.caller.is_some() {
-            let mut views = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut views = lock(&self.0);
             views.push_front((view, apply, at));
             views.truncate(MAX_VIEWS);
         }

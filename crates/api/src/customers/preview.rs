@@ -7,8 +7,9 @@ use interlock_types::effects::{EffectRow, MeasureChangeRow};
 use interlock_wire::v1;
 use tonic::Status;
 
-use super::super::write::WritePreview;
-use super::super::{CustomersService, read_store};
+use crate::responses::measure_changes;
+use crate::write::WritePreview;
+use crate::{CustomersService, read_store};
 
 /// The sum of the previews of a request's additions and removals.
 pub(super) struct CustomersPreview {
@@ -69,10 +70,10 @@ impl CustomersPreview {
         self.effect.warnings.extend(effect.warnings);
 
         named.retain(|it| state.customers.remove(it));
-        let before = node.read.clone();
-        let after = node.with_store(node.store.with_changes(state.changes));
+
+        let after = node.with_changes(state.changes);
         let now = node.now();
-        let accounts = read_store(move || {
+        let accounts = read_store(node, move |before| {
             let moved = |it: &String| {
                 let from = before.customer_decision(it, now)?.0.apply;
                 let to = after.customer_decision(it, now)?.0.apply;
@@ -89,13 +90,6 @@ impl CustomersPreview {
     }
 
     pub(super) fn changes(self) -> Vec<v1::MeasureChange> {
-        let moves = EffectRow::from_iter(self.accounts).measures.into_iter();
-        moves
-            .map(|it| v1::MeasureChange {
-                from: it.from,
-                to: it.to,
-                subjects: it.subjects,
-            })
-            .collect()
+        measure_changes(&EffectRow::from_iter(self.accounts).measures)
     }
 }

@@ -5,13 +5,12 @@ use std::sync::Arc;
 use interlock_engine::mailbox::{DraftAction, DraftRefused, OpenDraft};
 use interlock_node::access::Caller;
 use interlock_record::{Digest, MemberId};
-use interlock_rules::charter::{Charter, CharterSignature};
+use interlock_rules::charter::CharterSignature;
 use interlock_wire::methods::MethodRequest;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Request, Status};
 
-use super::{GovernanceService, charter_text, refused};
-use crate::requests::person;
+use super::{GovernanceService, parse_draft, refused};
 
 impl GovernanceService {
     /// Performs the action that `read` finds in a call. Returns whether it changed anything.
@@ -20,8 +19,8 @@ impl GovernanceService {
         call: Request<T>,
         read: fn(&T) -> Result<DraftAction, Status>,
     ) -> Result<bool, Status> {
-        let origin = person::origin(&call, self.country)?;
-        let action = read(&call.into_inner())?;
+        let (origin, request) = self.accept(call)?;
+        let action = read(&request)?;
         self.write.submit(&origin, action).await?.map_err(|error| {
             let reason = match &error {
                 DraftRefused::Charter(error) => return refused(error),
@@ -64,10 +63,8 @@ impl GovernanceService {
 }
 
 pub(super) fn publication(request: &v1::PublishDraftRequest) -> Result<DraftAction, Status> {
-    let draft = Charter::parse("draft", &charter_text(request.document.clone())?);
-    Ok(DraftAction::Publish(Arc::new(
-        draft.map_err(|error| refused(&error.into()))?,
-    )))
+    let draft = parse_draft(request.document.clone())?;
+    Ok(DraftAction::Publish(Arc::new(draft)))
 }
 
 pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction, Status> {

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::local::MeasureMoves;
 use interlock_engine::replica::{AnnouncedComparison, AnnouncedMeasure, AnnouncedMoves};
 use interlock_node::access::Caller;
@@ -12,12 +11,10 @@ use interlock_record::Time;
 use interlock_rules::policy::Policy;
 use interlock_types::drafts::ReviewCaveat;
 use interlock_wire::{Violations, timestamp, v1};
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
-use crate::responses;
-use crate::{ReadContext, read_for_stream};
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, Messages, send_message, stream};
+use crate::{ReadContext, read_for_stream, responses};
 
 pub(super) const MAX_EXAMPLES: usize = 3;
 
@@ -34,7 +31,7 @@ struct Preview {
 pub(super) fn policy_preview(
     context: &ReadContext,
     policy: &str,
-) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
+) -> Result<Messages<Message>, Status> {
     let examples = examples_for_caller(MAX_EXAMPLES)?;
     let charters = context.charters.now();
     let at = context.now();
@@ -87,9 +84,7 @@ impl Preview {
                 subjects: self.comparison.subjects,
                 ..Message::default()
             };
-            if sender.send(Ok(progress)).await.is_err() {
-                return Ok(());
-            }
+            send_message(sender, progress).await?;
         }
 
         let mut customers = AnnouncedMoves::default();
@@ -115,9 +110,7 @@ impl Preview {
             readiness,
             caveats: caveat_messages(caveats.iter().flatten()),
         };
-        // The caller may have gone.
-        let _ = sender.send(Ok(last)).await;
-        Ok(())
+        send_message(sender, last).await
     }
 
     /// Returns whether there was a page. Blocks.
@@ -126,12 +119,7 @@ impl Preview {
             return Ok(false);
         };
         for (tag, [from, to]) in page {
-            for customer in self
-                .context
-                .row::<LocalRow>(tag)?
-                .unwrap_or_default()
-                .customers
-            {
+            for customer in self.context.local_row(tag)?.customers {
                 let known = self
                     .customers
                     .entry(customer.reference)

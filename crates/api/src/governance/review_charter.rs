@@ -12,12 +12,11 @@ use interlock_rules::charter::{Charter, Charters, KeyChange};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use super::preview_policy::{MAX_EXAMPLES, caveat_messages, examples_for_caller, policy_moves};
-use super::{charter_text, refused};
-use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
+use super::{parse_draft, refused};
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, Messages, stream};
 use crate::{ReadContext, read_store, read_store_in, shutting_down, turn};
 
 /// The memory for the rows that a review changes.
@@ -32,9 +31,8 @@ type Message = v1::ReviewCharterResponse;
 pub(super) async fn charter_review(
     context: &ReadContext,
     document: Vec<u8>,
-) -> Result<ReceiverStream<Result<Message, Status>>, Status> {
+) -> Result<Messages<Message>, Status> {
     let reader = context.clone();
-    let charters = context.charters.now();
     // That role may list restricted customers anyway. Others would bypass the look-up log.
     let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
     let examples = examples_for_caller(if may_list {
@@ -42,7 +40,10 @@ pub(super) async fn charter_review(
     } else {
         MAX_EXAMPLES
     })?;
-    let draft = read_store(move || Ok(checked_draft(document, &charters))).await??;
+    let draft = read_store(&context.charters.now(), |charters| {
+        Ok(checked_draft(document, &charters))
+    })
+    .await??;
     context.checks.flush(&context.writer).await;
     Ok(stream(MAX_WAITING, async move |sender| {
         let progress = sender.clone();
@@ -133,8 +134,7 @@ fn status_of(error: ReviewError) -> Result<Status, LedgerError> {
 
 /// Refuses a draft that cannot be applied, before it waits for its turn.
 fn checked_draft(document: Vec<u8>, charters: &Charters) -> Result<Charter, Status> {
-    let draft = Charter::parse("draft", &charter_text(document)?);
-    let draft = draft.map_err(|error| refused(&error.into()))?;
+    let draft = parse_draft(document)?;
     if charters.chain().iter().any(|it| it.id() == draft.id()) {
         let message = format!("version {} is already applied", draft.version);
         return Err(refusal(ErrorReason::NotASuccessor, message));

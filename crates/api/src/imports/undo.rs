@@ -35,9 +35,8 @@ pub(super) async fn preview(
     while Instant::now() < deadline
         && let Some(from) = place.take()
     {
-        let this = node.clone();
         let import = import.clone();
-        let page = read_store(move || {
+        let page = read_store(node, move |this| {
             this.evidence_reader(&this.charters.now())
                 .undo_page(&import, &from)
         });

@@ -1,12 +1,11 @@
 //! Gives the engine what this node knows about reported loans from the counter, before it plans them.
 
-use interlock_engine::ledger::rows::PendingChangeRow;
-use interlock_engine::local::Actor;
-use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport, Seed, Write};
+use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport, Write};
 use interlock_node::counter::NamedLoan;
 use tonic::Status;
 
-use crate::{WriteContext, read_store};
+use crate::WriteContext;
+use crate::approvals::change_of;
 
 impl WriteContext {
     /// Sets the `entry` of each report. Returns the loan of each, if this member uses a counter.
@@ -33,11 +32,8 @@ impl WriteContext {
             return Ok(Vec::new());
         }
 
-        let this = self.clone();
-        let row = read_store(move || PendingChangeRow::find(&this.store, id, this.now())).await?;
-        // The change is only read, so it needs neither its author nor salts.
-        let change = row.and_then(|it| it.change.change(id, Actor::node(), Seed::new([0; 32])));
-        let Some(Write::Loans(mut batch)) = change else {
+        let row = self.find_change(id).await?;
+        let Some(Write::Loans(mut batch)) = row.as_ref().and_then(change_of) else {
             return Ok(Vec::new());
         };
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{ListEdition, ListTotals, LoanListRow, PackedLoanRow};
-use interlock_engine::ledger::{Column, LOANS, loan_key, row};
+use interlock_engine::ledger::{loan_key, row};
 use interlock_engine::local::Actor;
 use interlock_engine::replica::{
     FinishedList, ListScan, LoanBatch, LoanReport, LoanResult, Write, WriteMode,
@@ -21,13 +21,14 @@ use tonic::Status;
 use super::{Action, LoansService, MAX_LOANS};
 use crate::borrower::{Names, Usage};
 use crate::queries::absent::{describe_absence, describe_list};
-use crate::requests::{event_time, free_text};
+use crate::requests::{event_time, free_text, invalid};
 use crate::{SubjectScan, random_seed, read_store};
 
 /// The rows that one step of a list's scan reads.
 const ROWS_PER_STEP: usize = 2_048;
 
 /// What the batches of a list's absent loans add up to.
+#[derive(Default)]
 struct Absences {
     totals: ListTotals,
     loans: Vec<v1::AbsentLoan>,
@@ -157,7 +158,10 @@ impl LoansService {
             has_shrunk: scan.has_shrunk(),
             ..self.finished_list(edition)
         };
-        let mut absences = Absences::new(scan.totals);
+        let mut absences = Absences {
+            totals: scan.totals,
+            ..Absences::default()
+        };
         let mut missing = scan.missing.lines().map(str::to_owned).peekable();
         while missing.peek().is_some() {
             let numbers = missing.by_ref().take(MAX_LOANS).collect();
@@ -184,13 +188,12 @@ impl LoansService {
         numbers: Vec<String>,
     ) -> Result<(v1::ListOutcome, Option<v1::EffectSummary>), Status> {
         let finished = self.finished_list(edition);
-        let mut absences = Absences::new(ListTotals::default());
+        let mut absences = Absences::default();
         self.submit_absent(numbers, &finished, Action::Preview, &mut absences)
             .await?;
 
-        let store = self.store.clone();
         let name = finished.edition.name.clone();
-        let stored = read_store(move || LoanListRow::read(&store, &name)).await?;
+        let stored = read_store(&self.store, move |store| LoanListRow::read(&store, &name)).await?;
         if stored.edition == finished.edition {
             absences.totals = stored.totals;
         }
@@ -204,20 +207,14 @@ impl LoansService {
         mut edition: ListEdition,
         action: Action<'_>,
     ) -> Result<v1::ListOutcome, Status> {
-        let store = self.store.clone();
-        let mut lists = read_store(move || LoanListRow::all(&store)).await?;
+        let mut lists = read_store(&self.store, |store| LoanListRow::all(&store)).await?;
         lists.retain(LoanListRow::is_finished);
 
-        let mut violations = Violations::default();
-        let found = lists.iter().find(|it| it.edition.name == edition.name);
-        if found.is_none() {
+        let Some(list) = lists.iter().find(|it| it.edition.name == edition.name) else {
             let names: Vec<_> = lists.iter().map(|it| &it.edition.name).collect();
-            violations.add(
-                "list.name",
-                format!("expected one of the finished lists {names:?}"),
-            );
-        }
-        let list = violations.finish(found)?;
+            let expected = format!("expected one of the finished lists {names:?}");
+            return Err(invalid("list.name", expected));
+        };
 
         // Nobody can confirm what a later list will lack.
         edition.as_of = edition.as_of.min(list.edition.as_of);
@@ -264,11 +261,12 @@ impl LoansService {
     ) -> Result<ListScan, Status> {
         let now = self.now();
         let kept_since = now.minus(self.charters.now().limits_at(now).retention);
-        let store = self.store.clone();
-        let scan =
-            read_store(move || ListScan::new(&store, edition, kept_since, unreported)).await?;
+        let scan = read_store(&self.store, move |store| {
+            ListScan::new(&store, edition, kept_since, unreported)
+        })
+        .await?;
 
-        SubjectScan::prefixed(&self.store, Column::Retention, LOANS, ROWS_PER_STEP)
+        SubjectScan::loans(&self.store, ROWS_PER_STEP)
             .add_to(scan, |scan, (_, value)| scan.add(value))
             .await
     }
@@ -281,9 +279,8 @@ impl LoansService {
         action: Action<'_>,
         absences: &mut Absences,
     ) -> Result<(), Status> {
-        let store = self.store.clone();
         let name = finished.edition.name.clone();
-        let (list, reports) = read_store(move || {
+        let (list, reports) = read_store(&self.store, move |store| {
             let mut reports = Vec::new();
             for number in numbers {
                 if let Some(PackedLoanRow(row)) = row(&store, &loan_key(&number))? {
@@ -347,15 +344,6 @@ impl LoansService {
 }
 
 impl Absences {
-    const fn new(totals: ListTotals) -> Self {
-        Self {
-            totals,
-            loans: Vec::new(),
-            delayed: 0,
-            effect: None,
-        }
-    }
-
     fn finish(mut self, finished: &FinishedList, warnings: Vec<v1::Diagnostic>) -> v1::ListOutcome {
         let mut outcome = describe_list(&LoanListRow {
             edition: finished.edition.clone(),

@@ -3,11 +3,12 @@
 use interlock_engine::ledger::rows::{MAX_REFUSED_LOANS, RefusedReports};
 use interlock_engine::replica::{LoanOutcome, LoanResult};
 use interlock_node::config::LoansConfig;
-use interlock_wire::{time, v1};
+use interlock_wire::v1;
 use prost_types::Timestamp;
 use tonic::Status;
 
 use super::{LoansService, ValidationNotes};
+use crate::responses::instant;
 
 impl LoansService {
     /// Notes the refusals of a committed call.
@@ -47,8 +48,10 @@ impl LoansService {
     ) -> Result<(), Status> {
         let key = self.settings.loans.refusal_key;
         let dated = |(number, as_of): &(String, Option<Timestamp>)| {
-            let as_of = as_of.and_then(|it| time(&it).ok());
-            (key.hash(number), as_of.unwrap_or_else(|| self.now()))
+            (
+                key.hash(number),
+                instant(*as_of).unwrap_or_else(|| self.now()),
+            )
         };
         let unchanged = unchanged.iter().take(MAX_REFUSED_LOANS);
         let interval = self

@@ -21,11 +21,9 @@ impl LoansService {
         request: v1::LoanReinstatement,
         author: &Actor,
     ) -> Result<Result<LoanReport, v1::LoanOutcome>, Status> {
-        let this = self.clone();
         let number = request.loan.clone();
-        let stored = read_store(move || {
-            let charters = this.charters.now();
-            let stored = this.evidence_reader(&charters).loan(&number)?;
+        let stored = read_store(self, move |this| {
+            let stored = this.stored_loan(&number)?;
             let Some(row) = stored.map(|it| it.row).filter(LoanRow::has_latest) else {
                 return Ok(None);
             };

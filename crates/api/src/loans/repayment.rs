@@ -6,10 +6,10 @@ use interlock_record::{IdType, SubjectTag};
 use interlock_wire::{Diagnose as _, first_violation, v1};
 use tonic::Status;
 
-use super::super::borrower::{Resolver, wipe_borrowers};
-use super::super::{LoansService, read_store};
 use super::report::ValidReport;
+use crate::borrower::{Resolver, wipe_borrowers};
 use crate::diagnostics::InvalidItem;
+use crate::{LoansService, read_store};
 
 /// A copy of a repayment's borrower, because validation consumes the raw identifiers. It is wiped on drop.
 pub(super) struct RawBorrower(v1::Borrower);
@@ -61,9 +61,8 @@ impl LoansService {
         };
 
         // An identifier may have been removed, so the rest must still identify the borrower.
-        let this = self.clone();
         let number = item.loan.clone();
-        let stored = read_store(move || this.loan(number)).await?;
+        let stored = read_store(self, move |this| this.loan(number)).await?;
         let is_unambiguous = match stored.and_then(|it| SubjectTag::from_slice(&it.subject)) {
             Some(tag) => report.borrower.iter().any(|it| it.all.contains(&tag)),
             // The first report that shares a running loan is a grant, not a repayment.

@@ -10,9 +10,9 @@ use interlock_types::loans::{LoanState, LoanStatus};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::LoansService;
-use super::super::borrower::{Borrower, Resolver, Usage};
 use super::BACKFILL;
+use crate::LoansService;
+use crate::borrower::{Borrower, Resolver, Usage};
 use crate::diagnostics::Gap;
 use crate::requests::{Validated, event_time, free_text, measure, non_empty};
 
@@ -236,8 +236,7 @@ impl LoansService {
 
     /// Whether a stored loan has this identifier. Few reports need to ask, so the read may block.
     fn has_borrower(&self, number: &str, identifier: &IdentifierTags) -> bool {
-        let charters = self.charters.now();
-        let loan = self.evidence_reader(&charters).loan(number).ok().flatten();
+        let loan = self.stored_loan(number).ok().flatten();
         let known = loan.map_or_default(|it| it.row.borrower());
         known.iter().any(|it| it.all.contains(&identifier.current))
     }

@@ -9,6 +9,7 @@ use interlock_record::{SubjectTag, Time};
 use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
+use crate::responses::stored_time;
 
 impl ReadContext {
     /// The standing of a stored loan. Blocks.
@@ -54,11 +55,9 @@ impl ReadContext {
             }
         }
 
-        let charters = self.charters.now();
-        let reader = self.evidence_reader(&charters);
         let mut loans = Vec::new();
         for (number, entry_tags) in candidates {
-            let (standing, as_of) = match (reader.loan(&number)?, entry_tags) {
+            let (standing, as_of) = match (self.stored_loan(&number)?, entry_tags) {
                 (Some(stored), _) => {
                     let standing = self.loan_standing(&number, &stored.row)?;
                     if !standing.needs_attention(&stored.row) {
@@ -86,15 +85,14 @@ impl ReadContext {
 
 /// `None` for a loan that flags and counts as usual.
 pub(super) fn convert(standing: &LoanStanding) -> Option<v1::LoanStanding> {
-    let time = |micros| Time::from_micros(micros).map(timestamp);
     let block = standing.block.map(|it| v1::LoanBlock {
-        since: time(it.closed_at),
+        since: stored_time(it.closed_at),
         denied: it.is_denial,
         lapsed: it.is_lapse,
         suppresses_arrears: standing.is_suppressed,
     });
     let uncounted = standing.uncounted.map(|it| v1::LoanUncounted {
-        since: time(it.closed_at),
+        since: stored_time(it.closed_at),
         permanent: it.is_permanent,
     });
     (block.is_some() || uncounted.is_some()).then_some(v1::LoanStanding { block, uncounted })

@@ -3,16 +3,12 @@
 //! the writer.
 
 use interlock_engine::ledger::{Column, LedgerError, Row};
-use interlock_engine::replica::subject_evidence;
 use interlock_record::{Statement, SubjectTag};
-use interlock_rules::charter::Charters;
-use interlock_store::Store;
 use interlock_wire::{timestamp, v1};
-use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
-use crate::queries::journal_stream::{MessageSender, stream};
+use crate::queries::journal_stream::{MessageSender, Messages, send_message, stream};
+use crate::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 
 /// How many messages are queued for a client.
 const MAX_WAITING: usize = 4;
@@ -25,7 +21,7 @@ const MAX_FLAGS: usize = 1_000;
 pub(super) fn list_flag_times(
     context: &ReadContext,
     issuers: Vec<v1::Issuer>,
-) -> impl Stream<Item = Result<v1::ListFlagTimesResponse, Status>> + Send + use<> {
+) -> Messages<v1::ListFlagTimesResponse> {
     let context = context.clone();
     stream(MAX_WAITING, async move |sender| {
         tokio::select! {
@@ -44,29 +40,22 @@ async fn send_flags(
         issuers,
         flags: Vec::new(),
     };
-    if sender.send(Ok(first)).await.is_err() {
-        return Ok(());
-    }
+    send_message(sender, first).await?;
 
     let mut scan = SubjectScan::new(&context.store, Column::Evidence, SUBJECTS_AT_ONCE);
     loop {
-        let store = context.store.clone();
-        let charters = context.charters.now();
+        let context = context.clone();
         let flags;
         (scan, flags) = read_for_stream(move || {
             let rows = scan.next()?;
-            let flags = rows
-                .map(|rows| flags_on(&store, &charters, &rows))
-                .transpose()?;
+            let flags = rows.map(|rows| flags_on(&context, &rows)).transpose()?;
             Ok((scan, flags))
         })
         .await?;
         let Some(flags) = flags else { return Ok(()) };
 
         for message in messages(flags) {
-            if sender.send(Ok(message)).await.is_err() {
-                return Ok(());
-            }
+            send_message(sender, message).await?;
         }
     }
 }
@@ -85,17 +74,13 @@ fn messages(mut flags: Vec<v1::FlagTime>) -> Vec<v1::ListFlagTimesResponse> {
 }
 
 /// The flags on the subjects whose evidence is in these rows.
-fn flags_on(
-    store: &Store,
-    charters: &Charters,
-    rows: &[Row],
-) -> Result<Vec<v1::FlagTime>, LedgerError> {
+fn flags_on(context: &ReadContext, rows: &[Row]) -> Result<Vec<v1::FlagTime>, LedgerError> {
     let mut flags = Vec::new();
     for subject in rows
         .iter()
         .filter_map(|(key, _)| SubjectTag::from_slice(key))
     {
-        for placed in subject_evidence(store, charters, subject)?.statements {
+        for placed in context.evidence_on(subject)?.statements {
             if let Statement::Flag(flag) = placed.statement {
                 flags.push(v1::FlagTime {
                     issuer: placed.position.member.to_string(),

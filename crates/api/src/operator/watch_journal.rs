@@ -9,16 +9,13 @@ use interlock_engine::replica::{
 };
 use interlock_wire::{Violations, timestamp, v1};
 use serde_json::{Value, json};
-use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::ReadContext;
-use super::super::read_for_stream;
 use crate::queries::journal_stream::{
-    Cursor, Heartbeat, JournalRange, MAX_WAITING, check_resumable, check_retained, floor,
-    last_before, send_journal_pages, stream,
+    Cursor, Heartbeat, JournalRange, MAX_WAITING, Messages, check_resumable, check_retained, floor,
+    last_before, send_journal_while, stream,
 };
-use crate::requests;
+use crate::{ReadContext, read_for_stream, requests};
 
 /// The messages for a client.
 ///
@@ -27,8 +24,8 @@ use crate::requests;
 pub(super) async fn watch_journal(
     context: &ReadContext,
     request: v1::WatchJournalRequest,
-) -> Result<impl Stream<Item = Result<v1::WatchJournalResponse, Status>> + Send + use<>, Status> {
-    let end = *context.writer.watch_journal().borrow();
+) -> Result<Messages<v1::WatchJournalResponse>, Status> {
+    let end = context.journal_end();
     let mut violations = Violations::default();
     let since = requests::optional_time("since", request.since.as_ref(), &mut violations);
     let has_known_kind = JournalEvent::names().any(|name| request.kinds.contains(&name));
@@ -106,7 +103,8 @@ pub(super) async fn watch_journal(
             early_warnings: false,
             message: |number, _, _| heartbeat_after(number),
         };
-        send_journal_pages(&context, range, &sender, messages, heartbeat).await
+        let sent = send_journal_while(&context, range, &sender, messages, heartbeat, |_| true);
+        sent.await.err().flatten()
     }))
 }
 

@@ -14,11 +14,11 @@ use interlock_rules::timeline::{
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 
-use super::super::ReadContext;
-use super::super::borrower::{PersonDecision, PersonEvidence};
 use super::later_reports::{LaterReports, is_lost};
+use crate::borrower::{PersonDecision, PersonEvidence};
 use crate::queries::disputes::ground_number;
-use crate::responses;
+use crate::responses::{saturated, stored_time};
+use crate::{ReadContext, responses};
 
 /// How long the result of a dispute is shown.
 const RESULT_SHOWN_FOR: Span = Span::from_days(90);
@@ -112,7 +112,7 @@ impl ReadContext {
             member_name: name,
             contact,
             because: decision.applied_because,
-            answer_days: u32::try_from(days).unwrap_or(u32::MAX),
+            answer_days: saturated(days),
             lasting_change: decision
                 .apply_until
                 .and(person.lasting_change())
@@ -125,7 +125,7 @@ impl ReadContext {
             repayment_helps: !is_overridden && reports.repayment_helps(),
             disputes,
             disputable_flags: disputable_flags.take(MAX_DISPUTABLE_FLAGS).collect(),
-            disputable_activities: u32::try_from(activities.len()).unwrap_or(u32::MAX),
+            disputable_activities: saturated(activities.len()),
             disputable_kinds: kinds.iter().map(|kind| kind.number().into()).collect(),
             protection: reports
                 .protection()
@@ -378,8 +378,7 @@ pub(super) fn explains_start(ending: &v1::Ending, since: Option<&Timestamp>) -> 
 /// Whether a measure ended because the last victim marker did.
 pub(super) fn ends_protection(row: &DecisionRow, ending: &v1::Ending) -> bool {
     let mut ends = row.protection.iter().skip(1).step_by(2);
-    ending.measure() <= v1::Measure::Review
-        && ends.any(|end| Time::from_micros(*end).map(timestamp) == ending.at)
+    ending.measure() <= v1::Measure::Review && ends.any(|end| stored_time(*end) == ending.at)
 }
 
 /// Removes the names that only a notice gives.

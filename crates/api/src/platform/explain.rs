@@ -2,18 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerError, decision_of};
 use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, Explanation, explain};
 use interlock_wire::{timestamp, v1};
 
-use super::super::ReadContext;
-use super::super::borrower::{Borrower, PersonEvidence, Timing};
 use super::borrower_part::{ends_protection, explains_start, last_ending};
 use super::place_token::token;
-use crate::responses;
+use crate::borrower::{Borrower, PersonEvidence};
+use crate::{ReadContext, responses};
 
 impl ReadContext {
     /// Everything that led to the decision for a person at `at`: the flags under all tags, and the
@@ -26,7 +24,7 @@ impl ReadContext {
     ) -> Result<v1::ExplainResponse, LedgerError> {
         let profile = self.profile(asked)?;
         let all = self.evidence(&profile)?;
-        let person = self.decide(asked, &profile, Timing::InForce, at);
+        let person = self.decide(asked, &profile, at);
         let (subject, decision) = self.result(&person, &all)?;
         let known = &all[&subject];
         let (flags, next_page_token) = flags_page(self, &all, at, (after, size))?;
@@ -114,7 +112,7 @@ impl ReadContext {
         subject: SubjectTag,
         flags: &mut [v1::FlagAccount],
     ) -> Result<(), LedgerError> {
-        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let local = self.local_row(subject)?;
         let mut known = BTreeMap::new();
         // Opening a number reads a whole record, and the case's latest flag is the likeliest to have it.
         for flag in flags

@@ -12,14 +12,13 @@ use interlock_store::Store;
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::borrower::{
+use crate::borrower::{
     Applicant, MAX_SUBJECTS, Names, Resolver, Timing, Usage, decide_applicant, wipe_identifiers,
 };
-use super::super::{Cursor, ReadContext};
-use crate::read::cached::{Cached, Source};
+use crate::read::cached::Source;
 use crate::requests::Validated;
-use crate::responses;
 use crate::responses::Detail;
+use crate::{Cursor, ReadContext, responses};
 
 /// The node's state just before a look-up reads the store. Look-ups that have all arrived by then
 /// can share it.
@@ -37,7 +36,7 @@ pub(super) struct ReadPoint {
 
 impl ReadPoint {
     fn now(context: &ReadContext) -> Self {
-        let cursor = Cursor::new(&context.store, *context.writer.watch_journal().borrow());
+        let cursor = Cursor::new(&context.store, context.journal_end());
         let (at, fresh, brief) = context.brief_freshness();
         Self {
             cursor,
@@ -191,7 +190,7 @@ pub(super) async fn answer_lookup(
     // A caller that has not asked for it would read unknown activity as none.
     let attributes =
         request.attributes && (request.allow_unknown_activity || !context.uses_counter());
-    let epoch = resolver.epoch;
+
     let at = point.at;
     let detail = if request.brief {
         Detail::Brief
@@ -211,7 +210,14 @@ pub(super) async fn answer_lookup(
     let answers = if others.is_empty() {
         Vec::new()
     } else {
-        read_answers(context, others, attributes, detail, epoch, at).await?
+        let question = Question {
+            people: others,
+            attributes,
+            detail,
+            epoch: resolver.epoch,
+            at,
+        };
+        question.answer(context).await?
     };
 
     let mut answers = indexes.into_iter().zip(answers).peekable();
@@ -259,78 +265,70 @@ fn has_no_rows(
         && borrower.tags().all(|tag| store.lacks_tag(tag))
 }
 
-async fn read_answers(
-    context: &ReadContext,
+/// The part of a look-up that needs the store.
+struct Question {
     people: Vec<Applicant>,
     attributes: bool,
     detail: Detail,
     epoch: u32,
     at: Time,
-) -> Result<Vec<v1::ApplicantDecision>, Status> {
-    let tags: Vec<SubjectTag> = people.iter().flat_map(|it| it.borrower.tags()).collect();
-    let answers = context.read_memory_first(tags.len(), move |context, source| match source {
-        Source::Memory => {
-            let cached = Cached(&context.store);
-            let evidence = attributes.then_some::<&dyn Ledger>(&cached);
-            let get = |column, key: &[u8]| cached.get(column, key);
-            look_up(context, &get, evidence, &people, detail, epoch, at)
-        }
-        Source::Disk => {
-            let evidence = attributes.then_some::<&dyn Ledger>(&context.store);
-            look_up_on_disk(context, &tags, evidence, &people, detail, epoch, at)
-        }
-    });
-    answers.await
 }
 
-/// With `evidence`, the answers have attributes from it.
-fn look_up(
-    context: &ReadContext,
-    get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
-    evidence: Option<&dyn Ledger>,
-    people: &[Applicant],
-    detail: Detail,
-    epoch: u32,
-    at: Time,
-) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
-    let answers = people.iter().map(|person| {
-        let borrower = &person.borrower;
-        let mut profile = Profile::read_with(
-            get,
-            &borrower.identifiers,
-            borrower.customer.as_deref(),
-            epoch,
-        )?;
-        let mut answer =
-            context.answer_applicant(person, &mut profile, (Timing::InForce, detail), at);
-        if let Some(ledger) = evidence {
-            answer.attributes = context.attributes(ledger, &profile, at)?;
-        }
-        Ok(answer)
-    });
-    answers.collect()
-}
+impl Question {
+    async fn answer(self, context: &ReadContext) -> Result<Vec<v1::ApplicantDecision>, Status> {
+        let tags: Vec<SubjectTag> = self
+            .people
+            .iter()
+            .flat_map(|it| it.borrower.tags())
+            .collect();
+        let answers = context.read_memory_first(tags.len(), move |context, ledger, source| {
+            if matches!(source, Source::Memory) {
+                return self.look_up(context, ledger, &|column, key: &[u8]| {
+                    ledger.get(column, key)
+                });
+            }
 
-/// Reads the rows of the given tags in two batches. Only customers need further reads.
-fn look_up_on_disk(
-    context: &ReadContext,
-    tags: &[SubjectTag],
-    evidence: Option<&dyn Ledger>,
-    people: &[Applicant],
-    detail: Detail,
-    epoch: u32,
-    at: Time,
-) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
-    let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
-    let decisions = context.store.get_many(Column::Decisions, &keys)?;
-    let locals = context.store.get_many(Column::Local, &keys)?;
-    let indexes: HashMap<&[u8], usize> = keys.into_iter().zip(0..).collect();
-    let get = |column, key: &[u8]| match (column, indexes.get(key)) {
-        (Column::Decisions, Some(index)) => Ok(decisions[*index].clone()),
-        (Column::Local, Some(index)) => Ok(locals[*index].clone()),
-        _ => context.store.get(column, key),
-    };
-    look_up(context, &get, evidence, people, detail, epoch, at)
+            // Read the rows of the given tags in two batches. Only customers need further reads.
+            let keys: Vec<&[u8]> = tags.iter().map(|tag| tag.0.as_slice()).collect();
+            let decisions = context.store.get_many(Column::Decisions, &keys)?;
+            let locals = context.store.get_many(Column::Local, &keys)?;
+            let indexes: HashMap<&[u8], usize> = keys.into_iter().zip(0..).collect();
+
+            let get = |column, key: &[u8]| match (column, indexes.get(key)) {
+                (Column::Decisions, Some(index)) => Ok(decisions[*index].clone()),
+                (Column::Local, Some(index)) => Ok(locals[*index].clone()),
+                _ => ledger.get(column, key),
+            };
+            self.look_up(context, ledger, &get)
+        });
+        answers.await
+    }
+
+    /// Reads the people's rows with `get`, and their attributes from `ledger`.
+    fn look_up(
+        &self,
+        context: &ReadContext,
+        ledger: &dyn Ledger,
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
+    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
+        let form = (Timing::InForce, self.detail);
+        let answers = self.people.iter().map(|person| {
+            let borrower = &person.borrower;
+            let mut profile = Profile::read_with(
+                get,
+                &borrower.identifiers,
+                borrower.customer.as_deref(),
+                self.epoch,
+            )?;
+
+            let mut answer = context.answer_applicant(person, &mut profile, form, self.at);
+            if self.attributes {
+                answer.attributes = context.attributes(ledger, &profile, self.at)?;
+            }
+            Ok(answer)
+        });
+        answers.collect()
+    }
 }
 
 #[cfg(test)]

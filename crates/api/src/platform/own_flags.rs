@@ -2,21 +2,19 @@
 
 use std::collections::{BTreeMap, btree_map};
 
-use interlock_engine::ledger::rows::HeadRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, feed_key};
-use interlock_engine::replica::{
-    SubjectEvidence, is_case, is_history_of, record_at, subject_evidence, subject_of,
-};
+use interlock_engine::ledger::LedgerError;
+use interlock_engine::replica::{is_case, is_history_of, subject_of};
 use interlock_record::{
-    FeedHead, FeedId, Flag, Position, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
+    FeedId, Flag, Position, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
 };
 use interlock_rules::charter::Charters;
 use interlock_store::Store;
 use interlock_wire::v1;
 
-use super::super::borrower::Borrower;
-use super::super::{PlatformService, ReadContext, decode_row};
 use super::place_token::token;
+use crate::borrower::Borrower;
+use crate::queries::records::{last_sequence, verified_record};
+use crate::{PlatformService, ReadContext, last_early};
 
 /// How many statements a search for a case number reads at once: half a second.
 const STATEMENTS_SEARCHED: u64 = 200_000;
@@ -92,7 +90,9 @@ impl PlatformService {
             let places: BTreeMap<&[u8], Position> = flags
                 .map(|placed| (placed.id.0.as_slice(), placed.position))
                 .collect();
-            for account in self.accounts(subject, &known)? {
+            let (mut accounts, _) = self.flag_accounts(&known, self.now());
+            self.show_cases(subject, &mut accounts)?;
+            for account in accounts {
                 merged.extend(
                     places
                         .get(&account.statement[..])
@@ -103,7 +103,7 @@ impl PlatformService {
         }
 
         for (place, account) in merged.iter().rev() {
-            if !listed.add(asked, *place, account) {
+            if !asked.add(listed, *place, account) {
                 break;
             }
         }
@@ -140,7 +140,7 @@ impl PlatformService {
             for (place, id, of) in flags {
                 let is_listed = |it: &v1::FlagAccount| !asked.live_only || is_live(it);
                 let account = self.account(id, of, is_listed, &mut accounts)?;
-                if account.is_some_and(|account| !listed.add(asked, place, account)) {
+                if account.is_some_and(|account| !asked.add(listed, place, account)) {
                     return Ok(());
                 }
             }
@@ -148,17 +148,6 @@ impl PlatformService {
             listed.next_page_token = token(record.position(0));
         }
         Ok(())
-    }
-
-    /// The accounts of all flags on a subject, with this member's case numbers.
-    fn accounts(
-        &self,
-        subject: SubjectTag,
-        known: &SubjectEvidence,
-    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
-        let (mut accounts, _) = self.flag_accounts(known, self.now());
-        self.show_cases(subject, &mut accounts)?;
-        Ok(accounts)
     }
 
     fn is_wanted(&self, asked: &OwnFlags, flag: &Flag) -> bool {
@@ -220,7 +209,7 @@ impl ReadContext {
         let accounts = match known.entry(subject) {
             btree_map::Entry::Occupied(entry) => entry.into_mut(),
             btree_map::Entry::Vacant(entry) => {
-                let evidence = subject_evidence(&self.store, &self.charters.now(), subject)?;
+                let evidence = self.evidence_on(subject)?;
                 let (flags, _) = self.flag_accounts(&evidence, self.now());
                 entry.insert(Accounts {
                     flags,
@@ -240,23 +229,23 @@ impl ReadContext {
     }
 }
 
-trait Listing {
-    /// Adds a flag that is asked for; returns false once the page is full.
-    fn add(&mut self, asked: &OwnFlags, at: Position, account: &v1::FlagAccount) -> bool;
-}
-
-impl Listing for v1::ListFlagsResponse {
-    fn add(&mut self, asked: &OwnFlags, at: Position, account: &v1::FlagAccount) -> bool {
-        if asked.before.is_some_and(|before| at >= before) || (asked.live_only && !is_live(account))
-        {
+impl OwnFlags {
+    /// Adds a flag to a page if it is asked for; returns false once the page is full.
+    fn add(
+        &self,
+        listed: &mut v1::ListFlagsResponse,
+        at: Position,
+        account: &v1::FlagAccount,
+    ) -> bool {
+        if self.before.is_some_and(|before| at >= before) || (self.live_only && !is_live(account)) {
             return true;
         }
-        if self.flags.len() >= asked.limit {
-            self.more = true;
+        if listed.flags.len() >= self.limit {
+            listed.more = true;
             return false;
         }
-        self.flags.push(account.clone());
-        self.next_page_token = token(at);
+        listed.flags.push(account.clone());
+        listed.next_page_token = token(at);
         true
     }
 }
@@ -276,7 +265,7 @@ impl<'a> LatestRecords<'a> {
         last: Option<Position>,
     ) -> Result<Self, LedgerError> {
         let first = |feed| {
-            let head = head(store, feed)?;
+            let head = last_sequence(store, feed)?;
             last.map_or(Ok(head), |last| last_until(store, feed, head, last.time))
         };
         let begun = feeds.into_iter().map(|feed| Ok((feed, first(feed)?, None)));
@@ -289,8 +278,7 @@ impl<'a> LatestRecords<'a> {
     fn next(&mut self) -> Result<Option<VerifiedRecord>, LedgerError> {
         for (feed, next, read) in &mut self.feeds {
             while read.is_none() && *next > 0 {
-                let row = record_at(self.store, *feed, *next)?;
-                *read = row.map(|row| row.verified()).transpose()?;
+                *read = verified_record(self.store, *feed, *next)?;
                 *next -= 1;
             }
         }
@@ -302,28 +290,10 @@ impl<'a> LatestRecords<'a> {
 
 /// The number of a feed's last record that is not later than `time`. Times rise along a feed.
 fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64, LedgerError> {
-    let mut until = 0;
-    let mut later = head + 1;
-    while later - until > 1 {
-        let middle = until + (later - until) / 2;
-        let row = record_at(store, feed, middle)?;
-        let record = row.map(|row| row.verified()).transpose()?;
-        if record.is_some_and(|record| record.header().time > time) {
-            later = middle;
-        } else {
-            until = middle;
-        }
-    }
-    Ok(until)
-}
-
-/// The number of a feed's last record; 0: it has none.
-fn head(store: &Store, feed: FeedId) -> Result<u64, LedgerError> {
-    let Some(row) = store.get(Column::Heads, &feed_key(feed))? else {
-        return Ok(0);
-    };
-    let head = decode_row::<HeadRow>(&row)?.head;
-    Ok(FeedHead::from_bytes(&head).map_or(0, |head| head.sequence))
+    last_early(0, head, |sequence| {
+        let record = verified_record(store, feed, sequence)?;
+        Ok(record.is_none_or(|it| it.header().time <= time))
+    })
 }
 
 /// Whether a flag still counts for anything, now or once released.

@@ -1,26 +1,23 @@
 //! `PreviewRecall`: computes the effect of a recall, one batch of subjects at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::pin::pin;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::{DraftSource, LocalRow};
+use interlock_engine::ledger::rows::DraftSource;
 use interlock_engine::replica::{
-    Published, RecallPreview, StatementOutcome, notice_ref, own_case_number, preview_recall,
-    recall_statements,
+    Published, StatementOutcome, notice_ref, own_case_number, preview_recall, recall_statements,
 };
 use interlock_node::access::Caller;
-use interlock_record::{Flag, Measure, Recall, Statement, StatementId};
-use interlock_wire::{Violations, timestamp, v1};
+use interlock_record::{Flag, Recall, Statement, StatementId};
+use interlock_wire::{timestamp, v1};
 use tokio_stream::{Stream, StreamExt as _};
 use tonic::Status;
 
-use super::super::borrower::Names;
-use super::super::{ReadContext, read_for_stream, read_store};
 use super::PlatformService;
-use crate::queries::journal_stream::{MAX_WAITING, MessageSender, stream};
-use crate::requests::{self, Draft, FlagRules};
-use crate::responses;
+use crate::queries::journal_stream::{MAX_WAITING, MessageSender, Messages, send_message, stream};
+use crate::requests::{self, Draft, invalid};
+use crate::responses::{id_bytes, measure_change, tag_subject};
+use crate::{ReadContext, read_for_stream, read_store, responses};
 
 type Message = v1::PreviewRecallResponse;
 
@@ -35,9 +32,8 @@ pub(crate) async fn drafts(
     recall: Recall,
     restores: bool,
 ) -> Result<Vec<Draft>, Status> {
-    let this = context.clone();
     let asked = recall.clone();
-    let statements = read_store(move || {
+    let statements = read_store(context, move |this| {
         recall_statements(
             &this.store,
             &this.charters.now(),
@@ -53,12 +49,10 @@ pub(crate) async fn drafts(
     if restores {
         let flags = first_replaced(context, recall, MAX_RESTORED + 1).await?;
         if flags.len() > MAX_RESTORED {
-            let mut violations = Violations::default();
             let why = format!(
                 "expected at most {MAX_RESTORED} flags to restore: recall a shorter period"
             );
-            violations.add("restore", why);
-            return violations.finish(None);
+            return Err(invalid("restore", why));
         }
         for flag in restored(context, flags).await? {
             drafts.push(Draft {
@@ -77,8 +71,7 @@ pub(super) async fn first_attempt(
     first: Published,
 ) -> Result<(Vec<Draft>, usize), Status> {
     use StatementOutcome::{NoEffect, OverQuota};
-    let this = context.clone();
-    read_store(move || {
+    read_store(context, move |this| {
         let charters = this.charters.now();
         let mut drafts = Vec::new();
         let mut restored = Vec::new();
@@ -156,7 +149,7 @@ async fn first_replaced(
     recall: Recall,
     limit: usize,
 ) -> Result<Vec<v1::FlagDraft>, Status> {
-    let mut parts = pin!(preview(context, &Caller::require()?, recall));
+    let mut parts = preview(context, &Caller::require()?, recall);
     let mut flags = Vec::new();
     while flags.len() < limit
         && let Some(part) = parts.next().await
@@ -172,20 +165,14 @@ async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Ve
     if flags.is_empty() {
         return Ok(Vec::new());
     }
-    let resolver = context
-        .resolver(Names::default().subjects(flags.iter().filter_map(|it| it.subject.as_ref())))
-        .await?;
+
     // Held flags would count for nothing. The borrowers had their notices when the flags were first raised.
     let mut request = v1::RaiseFlagsRequest {
         flags,
         over_quota: v1::OverQuota::Refuse.into(),
         ..Default::default()
     };
-    let rules = FlagRules {
-        latest: context.latest_observation(),
-        needs_notice: false,
-    };
-    let mut drafts = requests::flags(&resolver, &mut request, rules)?.statements;
+    let mut drafts = context.read_flags(&mut request, false).await?.1.statements;
     for draft in &mut drafts {
         draft.terms.source = DraftSource::Node;
     }
@@ -193,23 +180,18 @@ async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Ve
 }
 
 /// The messages for a client.
-pub(crate) fn preview(
-    context: &ReadContext,
-    caller: &Caller,
-    recall: Recall,
-) -> impl Stream<Item = Result<Message, Status>> + Send + use<> {
+pub(crate) fn preview(context: &ReadContext, caller: &Caller, recall: Recall) -> Messages<Message> {
     let context = context.clone();
     let shows_measures = caller.may_look_up();
     stream(MAX_WAITING, async move |sender| {
-        send(&context, (recall, shows_measures), &sender)
-            .await
-            .err()
+        send(&context, recall, shows_measures, &sender).await.err()
     })
 }
 
 async fn send(
     context: &ReadContext,
-    (recall, shows_measures): (Recall, bool),
+    recall: Recall,
+    shows_measures: bool,
     sender: &MessageSender<Message>,
 ) -> Result<(), Status> {
     let mut summary = v1::RecallSummary::default();
@@ -221,8 +203,9 @@ async fn send(
     loop {
         let this = context.clone();
         let recall = recall.clone();
-        let part;
-        (part, seen) = read_for_stream(move || {
+        let found;
+        let replaced;
+        (found, replaced, seen) = read_for_stream(move || {
             let charters = this.charters.now();
             let by = (this.me, &recall);
             let found = preview_recall(&this.store, &charters, by, (&from, &mut seen), this.now())?;
@@ -231,54 +214,34 @@ async fn send(
                 .iter()
                 .map(|(id, flag)| again(&this, *id, flag));
             let replaced = replaced.collect::<Result<Vec<_>, LedgerError>>()?;
-            Ok(((found, replaced), seen))
+            Ok((found, replaced, seen))
         })
         .await?;
 
-        has_simulated |= part
-            .0
+        has_simulated |= found
             .replaced
             .iter()
             .any(|(_, it)| context.settings.simulates(it.reason));
-        let (
-            RecallPreview {
-                flags,
-                subjects,
-                changes_evidence,
-                changes: more,
-                next,
-                ..
-            },
-            replaced,
-        ) = part;
-        *summary.already_recalled.get_or_insert(true) &= !changes_evidence;
-        summary.flags += flags;
-        summary.subjects += subjects;
+
+        *summary.already_recalled.get_or_insert(true) &= !found.changes_evidence;
+        summary.flags += found.flags;
+        summary.subjects += found.subjects;
         summary.replaced += replaced.len() as u64;
-        for (change, subjects) in more {
+        for (change, subjects) in found.changes {
             *changes.entry(change).or_insert(0) += subjects;
         }
 
-        if !replaced.is_empty()
-            && sender
-                .send(Ok(Message {
-                    replaced,
-                    summary: None,
-                }))
-                .await
-                .is_err()
-        {
-            return Ok(());
+        if !replaced.is_empty() {
+            let part = Message {
+                replaced,
+                summary: None,
+            };
+            send_message(sender, part).await?;
         }
-        let Some(next) = next else { break };
+        let Some(next) = found.next else { break };
         from = next;
     }
 
-    let change = |((from, to), subjects): ((Measure, Measure), u64)| v1::MeasureChange {
-        from: responses::measure_number(from),
-        to: responses::measure_number(to),
-        subjects,
-    };
     // A request is applied whole, and the recall must not wait for room in the quota.
     let room = context
         .quota()
@@ -286,15 +249,13 @@ async fn send(
         .map_or(u64::MAX, |it| it.flags.saturating_sub(it.used));
     summary.can_restore = !has_simulated && summary.replaced <= room.min(MAX_RESTORED as u64);
     if shows_measures {
-        summary.changes = changes.into_iter().map(change).collect();
+        summary.changes = changes.into_iter().map(measure_change).collect();
     }
-    let _ = sender
-        .send(Ok(Message {
-            replaced: Vec::new(),
-            summary: Some(summary),
-        }))
-        .await;
-    Ok(())
+    let last = Message {
+        replaced: Vec::new(),
+        summary: Some(summary),
+    };
+    send_message(sender, last).await
 }
 
 /// What raises a flag again.
@@ -305,11 +266,9 @@ fn again(
 ) -> Result<v1::FlagDraft, LedgerError> {
     let signed = flag.case_ref.clone().unwrap_or_default();
     let case = own_case_number(&context.store, id)?;
-    let local = context.row::<LocalRow>(flag.subject)?.unwrap_or_default();
+    let local = context.local_row(flag.subject)?;
     Ok(v1::FlagDraft {
-        subject: Some(v1::Subject {
-            by: Some(v1::subject::By::Tag(flag.subject.0.to_vec())),
-        }),
+        subject: Some(tag_subject(flag.subject)),
         id_type: v1::IdType::from(flag.id_type).into(),
         reason: v1::Reason::from(flag.reason).into(),
         severity: v1::Severity::from(flag.severity).into(),
@@ -320,7 +279,7 @@ fn again(
         evidence_digest: flag.evidence_digest.map_or_default(|it| it.0.to_vec()),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: case.unwrap_or(signed),
-        derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
+        derived_from: id_bytes(&flag.derived_from),
         is_new: false,
         notice_ref: notice_ref(&context.store, &local, id)?.unwrap_or_default(),
     })

@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::local::IdentifierTags;
-use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, record_at, subject_evidence};
+use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, subject_evidence};
 use interlock_node::access::{Caller, require_role_of};
-use interlock_node_transport::system::clock::random;
 use interlock_record::{
     Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
@@ -16,10 +15,11 @@ use interlock_wire::methods::Method;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::{Response, Status};
 
-use super::super::borrower::{Borrower, Names, Resolver, Usage};
-use super::super::{PlatformService, ReadContext, Reply, no_randomness, read_store};
-use crate::requests::Draft;
-use crate::requests::person;
+use crate::borrower::{Borrower, Names, Resolver, Usage};
+use crate::queries::records::verified_record;
+use crate::requests::{Draft, person};
+use crate::responses::id_bytes;
+use crate::{PlatformService, ReadContext, Reply, random_bytes, read_store};
 
 const VICTIM: Reason = Reason::IdentityTheftVictim;
 
@@ -53,7 +53,7 @@ impl PlatformService {
                 ..Default::default()
             };
             return Ok(Response::new(v1::PublishResponse {
-                statements: earlier.statements.iter().map(|id| id.0.to_vec()).collect(),
+                statements: id_bytes(&earlier.statements),
                 time: Some(timestamp(earlier.time)),
                 sequence: earlier.sequence,
                 repeated_request: true,
@@ -95,12 +95,14 @@ pub(crate) async fn protection(
     let borrower = context.with_customer(violations.finish(borrower)?).await?;
 
     let drafts = if request.end {
-        let reader = context.clone();
         let borrower = borrower.clone();
-        read_store(move || marker_withdrawals(&reader, &borrower)).await?
+        read_store(context, move |reader| {
+            marker_withdrawals(&reader, &borrower)
+        })
+        .await?
     } else {
         require_markers(context, &resolver)?;
-        let call = Digest(random().map_err(|error| no_randomness(&error))?);
+        let call = Digest(random_bytes()?);
         markers(borrower.identifiers.clone(), call)
     };
     Ok((resolver, borrower, drafts))
@@ -176,10 +178,10 @@ fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag
         member: marker.member,
         number: marker.feed,
     };
-    let Some(row) = record_at(&context.store, feed, marker.sequence)? else {
+    let Some(record) = verified_record(&context.store, feed, marker.sequence)? else {
         return Ok(Vec::new());
     };
-    let record = row.verified()?;
+
     let statements = record.statements(context.charters.now().rules_at(marker.time));
     let markers: Vec<_> = statements
         .filter_map(|(index, _, statement)| match statement {

@@ -13,8 +13,8 @@ use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 use tonic_types::StatusExt as _;
 
-use super::super::{ReadContext, shutting_down};
 use super::lookup::{ReadPoint, answer_lookup};
+use crate::{ReadContext, shutting_down};
 
 /// How many questions of one stream may wait for the disk, or for their answers to be sent. The node reads no further
 /// question until there is room for a whole group; HTTP/2 then stops the client.

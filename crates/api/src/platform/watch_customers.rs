@@ -1,16 +1,15 @@
 //! Decisions on this member's own customers, with the platform's references: the state and the events of
 //! `WatchDecisions` with `customers`.
 
-use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{LedgerError, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
-use super::super::ReadContext;
 use super::watch_decisions::{
     Filter, applied_event, decision_event, entry_event, evaluation_time, snapshot_time,
 };
+use crate::ReadContext;
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
 pub(super) fn customers_state(
@@ -26,8 +25,9 @@ pub(super) fn customers_state(
         };
         let (customer, mut decisions) = context.customer_decision(reference, at)?;
         decisions.retain(|decision| {
-            let announced = decision.consortium.as_ref().map_or(0, |it| it.announced);
-            let effective = decision.consortium.as_ref().map_or(0, |it| it.effective);
+            let consortium = decision.consortium.as_ref();
+            let (announced, effective) =
+                consortium.map_or_default(|it| (it.announced, it.effective));
             let measures = [announced, effective, decision.apply];
             let subject = SubjectTag::from_slice(&decision.subject);
             measures.iter().any(|measure| *measure > 0)
@@ -96,18 +96,11 @@ pub(super) fn customers_events(
         };
         let Some(event) = event else { continue };
 
-        let subject = SubjectTag::from_slice(&event.subject);
-        let local = subject
-            .map(|subject| context.row::<LocalRow>(subject))
-            .transpose()?;
-        let known = local.flatten().unwrap_or_default().customers;
-        let mut references: Vec<String> = match named {
+        let mut references = match (named, SubjectTag::from_slice(&event.subject)) {
             // It concerns this customer alone.
-            Some(reference) => vec![reference.clone()],
-            None => known
-                .into_iter()
-                .map(|customer| customer.reference)
-                .collect(),
+            (Some(reference), _) => vec![reference.clone()],
+            (None, Some(subject)) => context.references(subject)?,
+            (None, None) => continue,
         };
         references.dedup();
         if references.is_empty() {

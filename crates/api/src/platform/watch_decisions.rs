@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::{DecisionRow, JournalRow, LocalRow, measure};
-use interlock_engine::ledger::{CUSTOMERS, Column, LedgerError, Row, number_key, row};
+use interlock_engine::ledger::{Column, LedgerError, Row, number_key, row};
 use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent, MAX_SET_BACK,
 };
@@ -15,20 +15,18 @@ use interlock_node::readiness::Verdict;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
-use tokio_stream::Stream;
 use tonic::Status;
 
-use super::super::borrower::Borrower;
-use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream, shutting_down};
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;
 use super::watch_restrictions::{Cursors, as_restriction, send_restrictions};
+use crate::borrower::Borrower;
 use crate::queries::journal_stream::{
-    Cursor, Ended, Heartbeat, JournalRange, MAX_WAITING, MessageSender, check_resumable, floor,
-    send_journal_while, stream, verdict_after_read,
+    Cursor, Ended, Heartbeat, JournalRange, MAX_WAITING, MessageSender, Messages, check_resumable,
+    floor, send_journal_while, stream, verdict_after_read,
 };
-use crate::requests;
-use crate::responses;
+use crate::responses::{id_bytes, stored_time};
+use crate::{ReadContext, SubjectScan, decode_row, read_for_stream, requests, responses};
 
 /// How long the state of customers waits at most for records that others have and the node lacks.
 const CATCH_UP_PATIENCE: Duration = Duration::from_secs(60);
@@ -87,7 +85,7 @@ pub(super) async fn watch_decisions(
     context: &ReadContext,
     request: &v1::WatchDecisionsRequest,
     subjects: Vec<Borrower>,
-) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
+) -> Result<Messages<Message>, Status> {
     let mut violations = Violations::default();
     let at_least = requests::measure("at_least", request.at_least, &mut violations);
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
@@ -121,7 +119,7 @@ pub(super) async fn watch_decisions(
         early_warnings,
     };
 
-    let end = *context.writer.watch_journal().borrow();
+    let end = context.journal_end();
     let mut range = JournalRange::after(end, EntryFilter::Changes);
     range.resumed = Cursor::read(&request.cursor, &context.store, end)?;
     if let Some(cursor) = range.resumed {
@@ -198,17 +196,16 @@ async fn send_snapshot(
     mut range: JournalRange,
     sender: &MessageSender<Message>,
 ) -> Result<(u64, u64, Verdict), Ended> {
-    let journal_end = || *context.writer.watch_journal().borrow();
     if filter.customers {
         wait_for_records(context, sender).await?;
         // Read again, because the state will include the records that arrived during the wait.
-        range.after = journal_end();
+        range.after = context.journal_end();
     }
     // A follower lifts every measure that a snapshot lacks, so the snapshot itself is an easing.
     if filter.holds_easings(&context.readiness.verdict()) {
         send_state(context, filter, sender, as_restriction).await?;
         send_restrictions(context, filter, range, Cursors::Withheld, sender).await?;
-        range.after = journal_end();
+        range.after = context.journal_end();
     }
 
     let mut verdict = context.readiness.verdict();
@@ -254,15 +251,12 @@ pub(super) fn state_end(
 ) -> Kind {
     // One report has either a loss or its acknowledgement, so the client cannot miss both.
     let report = context.writer.last_report();
-    let acknowledged_at = report
-        .counters
-        .loss_acknowledged_at
-        .and_then(Time::from_micros);
+
     Kind::CaughtUp(v1::StateEnd {
         subjects,
         readiness: Some(verdict.into()),
         loss: report.loss.as_ref().map(super::super::operator::loss),
-        loss_acknowledged_at: acknowledged_at.map(timestamp),
+        loss_acknowledged_at: report.counters.loss_acknowledged_at.and_then(stored_time),
         early: is_early.then_some(true),
         outdated_customers: if filter.customers {
             context
@@ -286,11 +280,7 @@ async fn wait_for_records(
     let patience = tokio::time::sleep(CATCH_UP_PATIENCE);
     tokio::pin!(patience);
     loop {
-        let report = context
-            .writer
-            .report()
-            .await
-            .map_err(|_| Some(shutting_down()))?;
+        let report = context.report().await?;
         if !report.is_catching_up() {
             return Ok(());
         }
@@ -321,7 +311,7 @@ async fn send_state(
     }
 
     let mut scan = if filter.customers {
-        SubjectScan::from(&context.store, Column::Local, CUSTOMERS, SUBJECTS_AT_ONCE)
+        SubjectScan::customers(&context.store, SUBJECTS_AT_ONCE)
     } else {
         SubjectScan::new(&context.store, Column::Decisions, SUBJECTS_AT_ONCE)
     };
@@ -415,7 +405,7 @@ pub(super) fn evaluation_time(now: Time, recorded_at: Time) -> Time {
 
 /// The [`evaluation_time`] of a snapshot, which replaces all events so far. Blocks.
 pub(super) fn snapshot_time(context: &ReadContext) -> Result<Time, LedgerError> {
-    let end = *context.writer.watch_journal().borrow();
+    let end = context.journal_end();
     let last_entry = row::<JournalRow>(&context.store, &number_key(end))?;
     let recorded_at = last_entry.and_then(|it| Time::from_micros(it.recorded_at));
     Ok(evaluation_time(
@@ -467,7 +457,7 @@ pub(super) fn entry_event(
 
 /// The subject, the measures before and after, and the fields of the event that come from the
 /// decision.
-pub(super) type EventParts = (SubjectTag, [Measure; 2], v1::DecisionEvent);
+pub(crate) type EventParts = (SubjectTag, [Measure; 2], v1::DecisionEvent);
 
 fn decided_event(
     change: v1::DecisionChange,
@@ -486,7 +476,7 @@ fn decided_event(
         from: responses::measure_number(decided.from),
         to: responses::measure_number(decided.to),
         at: Some(timestamp(decided.at)),
-        because: decided.because.iter().map(|id| id.0.to_vec()).collect(),
+        because: id_bytes(&decided.because),
         frontier_digest: decided.frontier.0.to_vec(),
         corrects,
         arrivals: decided.arrivals,
@@ -495,55 +485,37 @@ fn decided_event(
     (decided.subject, [decided.from, decided.to], event)
 }
 
-fn local_event(local: &LocalEvent) -> Option<EventParts> {
-    let (change, subject, from, to, at, because) = match local {
-        LocalEvent::Applied {
-            subject,
-            from,
-            to,
-            at,
-            because,
-        } => (
-            v1::DecisionChange::Applied,
-            subject,
-            from,
-            to,
-            at,
-            responses::because(*because),
-        ),
-        LocalEvent::Simulated {
-            subject,
-            from,
-            to,
-            at,
-        } => {
-            let because = v1::AppliedBecause::Unspecified;
-            (
-                v1::DecisionChange::Simulated,
-                subject,
-                from,
-                to,
-                at,
-                because,
-            )
-        }
-        _ => return None,
+/// The event of a change of the measure that this member applies or simulates.
+pub(crate) fn local_event(local: &LocalEvent) -> Option<EventParts> {
+    let (LocalEvent::Applied {
+        subject,
+        from,
+        to,
+        at,
+        ..
+    }
+    | LocalEvent::Simulated {
+        subject,
+        from,
+        to,
+        at,
+    }) = *local
+    else {
+        return None;
     };
 
-    let (subject, measures, event) = applied_event(*subject, [*from, *to], *at);
-    Some((
-        subject,
-        measures,
-        v1::DecisionEvent {
-            change: change.into(),
-            applied_because: because.into(),
-            ..event
-        },
-    ))
+    let (subject, measures, mut event) = applied_event(subject, [from, to], at);
+    match *local {
+        LocalEvent::Applied { because, .. } => {
+            event.set_applied_because(responses::because(because));
+        }
+        _ => event.set_change(v1::DecisionChange::Simulated),
+    }
+    Some((subject, measures, event))
 }
 
 /// A change of the measure to enforce.
-pub(super) fn applied_event(subject: SubjectTag, [from, to]: [Measure; 2], at: Time) -> EventParts {
+pub(crate) fn applied_event(subject: SubjectTag, [from, to]: [Measure; 2], at: Time) -> EventParts {
     let event = v1::DecisionEvent {
         change: v1::DecisionChange::Applied.into(),
         subject: subject.0.to_vec(),

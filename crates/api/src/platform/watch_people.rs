@@ -2,21 +2,20 @@
 //! look-up. Other events are passed on for each of the person's tags.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use interlock_engine::ledger::LedgerError;
-use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{JournalEntry, JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
 
-use super::super::ReadContext;
-use super::super::borrower::{Borrower, Timing};
 use super::watch_customers::measure_of;
 use super::watch_decisions::{
     Filter, applied_event, decision_event, entry_event, evaluation_time, snapshot_time,
 };
+use crate::borrower::Borrower;
+use crate::{ReadContext, lock};
 
 /// The people of one watch.
 pub(super) struct WatchedPeople(Mutex<People>);
@@ -53,7 +52,7 @@ impl WatchedPeople {
 
     /// Forgets which measures the client knows, as at the start of a resumed stream.
     pub(super) fn forget_sent(&self) {
-        let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut people = lock(&self.0);
         for person in &mut people.all {
             person.sent = None;
         }
@@ -65,13 +64,13 @@ impl WatchedPeople {
         context: &ReadContext,
         filter: &Filter,
     ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
-        let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut people = lock(&self.0);
         let at = snapshot_time(context)?;
         let mut state = BTreeMap::new();
         for index in 0..people.all.len() {
             let profile = people.profile(context, index)?;
             let Watched { borrower, sent } = &mut people.all[index];
-            let person = context.decide(borrower, &profile, Timing::InForce, at);
+            let person = context.decide(borrower, &profile, at);
             let Some(decision) = person.of_identifier(borrower.preferred().current) else {
                 continue;
             };
@@ -104,7 +103,7 @@ impl WatchedPeople {
         filter: &Filter,
         page: &JournalPage,
     ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
-        let mut people = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut people = lock(&self.0);
         let mut all = Vec::new();
         for entry in &page.entries {
             let Some(tag) = subject_of(&entry.event) else {
@@ -145,7 +144,7 @@ impl People {
     ) -> Result<BTreeSet<usize>, LedgerError> {
         let mut tags = vec![tag];
         if context.writer.has_customers() {
-            for member in context.row::<LocalRow>(tag)?.unwrap_or_default().customers {
+            for member in context.local_row(tag)?.customers {
                 tags.extend(
                     context
                         .customer(&member.reference)?
@@ -173,7 +172,7 @@ impl Watched {
         filter: &Filter,
     ) -> Vec<v1::DecisionEvent> {
         let now = evaluation_time(context.now(), entry.recorded_at);
-        let person = context.decide(&self.borrower, profile, Timing::InForce, now);
+        let person = context.decide(&self.borrower, profile, now);
         let own = person.tags.iter().find(|it| it.rows.tag == tag);
         let differs_from_tag =
             own.is_some_and(|it| it.adjusted.is_some() && it.rows.local.is_some());

@@ -3,17 +3,17 @@
 //! client gets that event after the acknowledgement, on this connection or another.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use interlock_node::readiness::Verdict;
 use interlock_wire::v1;
 use interlock_wire::v1::watch_decisions_response::Kind;
 
-use super::super::ReadContext;
 use super::watch_decisions::{Filter, Message, page_events, state_end};
 use crate::queries::journal_stream::{
-    Ended, Heartbeat, JournalRange, MessageSender, send_journal_pages, send_journal_while,
+    Ended, Heartbeat, JournalRange, MessageSender, send_journal_while,
 };
+use crate::{ReadContext, lock};
 
 /// Whether messages have cursors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,7 +43,7 @@ pub(super) async fn send_restrictions(
     sender: &MessageSender<Message>,
 ) -> Result<u64, Ended> {
     let held = Mutex::new(HeldEasings::default());
-    let held = || held.lock().unwrap_or_else(PoisonError::into_inner);
+    let held = || lock(&held);
     let message = |number, kind| Message {
         kind: Some(kind),
         cursor: match cursors {
@@ -55,7 +55,7 @@ pub(super) async fn send_restrictions(
     // An event has the customer's current measure, which a later entry of the backlog may have eased.
     if filter.customers {
         let backlog = JournalRange {
-            through: Some(*context.writer.watch_journal().borrow()),
+            through: Some(context.journal_end()),
             ..range
         };
         let note = |page| async {
@@ -68,7 +68,8 @@ pub(super) async fn send_restrictions(
             early_warnings: false,
             message: |_, _, _| None,
         };
-        if let Some(status) = send_journal_pages(context, backlog, sender, note, silent).await {
+        let noted = send_journal_while(context, backlog, sender, note, silent, |_| true);
+        if let Err(Some(status)) = noted.await {
             return Err(Some(status));
         }
     }

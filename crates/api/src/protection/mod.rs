@@ -7,6 +7,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::{ImportRow, LoanListRow, RefusalsRow};
+use interlock_node::access::Access;
+use interlock_node::access::certificate::ApiCertificate;
+use interlock_node::protection::{Facts, conditions};
+use interlock_node::writer::Report;
 use interlock_record::Time;
 use interlock_wire::sibling::sibling_client::SiblingClient;
 use interlock_wire::sibling::{GetNodeFactsRequest, NodeFacts};
@@ -16,13 +20,8 @@ use tokio::time::timeout;
 use tonic::Status;
 
 pub use self::last_backup::last_backup_at;
-use interlock_node::access::Access;
-use interlock_node::access::certificate::ApiCertificate;
-use interlock_node::protection::{Facts, conditions};
-use interlock_node::writer::Report;
-
 use self::last_backup::unsaved_since;
-use super::{ArrearsMonitor, ReadContext, read_for_stream};
+use crate::{ArrearsMonitor, ReadContext, read_for_stream};
 
 /// How long another node of the cluster has to answer. One that is down has no callers either.
 const SIBLING_TIMEOUT: Duration = Duration::from_millis(500);

@@ -4,9 +4,7 @@ use std::collections::BTreeMap;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::DisputeRow;
-use interlock_engine::replica::{
-    DisputeRole, SubjectEvidence, own_case_number, subject_evidence, subject_of,
-};
+use interlock_engine::replica::{DisputeRole, SubjectEvidence, own_case_number, subject_of};
 use interlock_node::sentences::{self, AddCoded as _};
 use interlock_record::{
     CureKind, Dispute, DisputeGround, Outcome, Position, Statement, StatementId, SubjectTag, Time,
@@ -23,6 +21,7 @@ use tonic::{Response, Status};
 use crate::activities::describe_entry;
 use crate::borrower::{Borrower, PersonEvidence};
 use crate::diagnostics::{DisputeWarning, SubjectError};
+use crate::responses::stored_time;
 use crate::{ReadContext, Reply, read_store};
 
 const MAX_OTHER_CASES: usize = 16;
@@ -41,6 +40,17 @@ pub(crate) fn ground(number: i32, violations: &mut Violations) -> Option<Dispute
 
 pub(crate) fn ground_number(ground: Option<DisputeGround>) -> i32 {
     ground.map_or(0, |ground| ground.number().into())
+}
+
+/// The ground on which an application or a loan was disputed.
+pub(crate) fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {
+    known
+        .statements
+        .iter()
+        .find_map(|placed| match &placed.statement {
+            Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
+            _ => None,
+        })
 }
 
 /// The position of a statement, if it counts.
@@ -85,8 +95,7 @@ impl ReadContext {
         let Some(id) = dispute.target() else {
             return Ok(borrower);
         };
-        let this = self.clone();
-        let known = read_store(move || this.evidence_with(id)).await?;
+        let known = read_store(self, move |this| this.evidence_with(id)).await?;
         let mut violations = Violations::default();
         if known
             .statements
@@ -106,8 +115,7 @@ impl ReadContext {
         named: Vec<SubjectTag>,
         mut response: Response<v1::PublishResponse>,
     ) -> Reply<v1::PublishResponse> {
-        let this = self.clone();
-        read_store(move || {
+        read_store(self, move |this| {
             let v1::PublishResponse {
                 statements,
                 outcomes,
@@ -187,7 +195,7 @@ impl ReadContext {
     /// The evidence on the subject of a statement; empty if that is unknown.
     pub(crate) fn evidence_with(&self, id: StatementId) -> Result<SubjectEvidence, LedgerError> {
         match subject_of(&self.store, id)? {
-            Some(subject) => subject_evidence(&self.store, &self.charters.now(), subject),
+            Some(subject) => self.evidence_on(subject),
             None => Ok(SubjectEvidence::default()),
         }
     }
@@ -214,8 +222,8 @@ pub(crate) fn listed_dispute(
     let mut listed = v1::OpenDispute {
         customers: customers.transpose()?.unwrap_or_default(),
         reason: i32::try_from(row.reason).unwrap_or(0),
-        since: Time::from_micros(row.since).map(timestamp),
-        deadline: Time::from_micros(row.deadline).map(timestamp),
+        since: stored_time(row.since),
+        deadline: stored_time(row.deadline),
         left_seconds: seconds_left(row.deadline, at),
         own: row.issuer == context.me.as_str(),
         subject: row.subject,
@@ -239,16 +247,7 @@ pub(crate) fn listed_dispute(
         if listed.own {
             listed.case_ref = number.unwrap_or_default();
         }
-        listed.ground =
-            ground_number(
-                known
-                    .statements
-                    .iter()
-                    .find_map(|placed| match &placed.statement {
-                        Statement::Dispute(dispute) if dispute.flag == id => dispute.ground,
-                        _ => None,
-                    }),
-            );
+        listed.ground = ground_number(ground_of(&known, id));
 
         listed.disputed = id.0.to_vec();
         let mut activities = known.ids.activities.iter().zip(&known.evidence.activities);

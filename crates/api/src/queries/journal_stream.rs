@@ -4,11 +4,11 @@
 
 use std::collections::VecDeque;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use interlock_engine::ledger::rows::CountersRow;
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, MetaKey};
+use interlock_engine::ledger::{LedgerError, MetaKey, row};
 use interlock_engine::replica::{
     EntryFilter, JournalFloor, JournalPage, ending_of, journal_floor, read_journal,
     read_retained_journal,
@@ -24,9 +24,8 @@ use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use crate::read::cached::{Cached, Source};
 use crate::{
-    ReadContext, STREAMS, decode_row, read_for_stream, read_store_in, shutting_down, turn,
+    ReadContext, STREAMS, last_early, lock, read_for_stream, read_store_in, shutting_down, turn,
 };
 
 /// How many messages are queued for a client that follows the journal.
@@ -47,7 +46,7 @@ pub struct RecentPages(Mutex<VecDeque<(u64, Arc<JournalPage>)>>);
 
 impl RecentPages {
     fn get(&self, from: u64) -> Option<Arc<JournalPage>> {
-        let pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let pages = lock(&self.0);
         pages
             .iter()
             .find(|(first, _)| *first == from)
@@ -55,7 +54,7 @@ impl RecentPages {
     }
 
     pub(crate) fn add(&self, from: u64, page: Arc<JournalPage>) {
-        let mut pages = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut pages = lock(&self.0);
         pages.truncate(PAGES_KEPT - 1);
         pages.push_front((from, page));
     }
@@ -64,13 +63,22 @@ impl RecentPages {
 /// The queue of a client's messages.
 pub(crate) type MessageSender<T> = mpsc::Sender<Result<T, Status>>;
 
+/// The messages of a stream.
+pub(crate) type Messages<M> = ReceiverStream<Result<M, Status>>;
+
+/// Queues a message. Fails if the client has gone.
+pub(crate) async fn send_message<M>(sender: &MessageSender<M>, message: M) -> Result<(), Status> {
+    let sent = sender.send(Ok(message)).await;
+    sent.map_err(|_| Status::cancelled("the client has gone"))
+}
+
 /// The messages that a task sends, of which at most `max_waiting` are queued. The status that the
 /// task returns, if any, ends the stream. The task runs on behalf of the current caller; without
 /// one, it never starts.
 pub(crate) fn stream<M: Send + 'static, F: Future<Output = Option<Status>> + Send + 'static>(
     max_waiting: usize,
     task: impl FnOnce(MessageSender<M>) -> F,
-) -> ReceiverStream<Result<M, Status>> {
+) -> Messages<M> {
     let (sender, messages) = mpsc::channel(max_waiting);
     let task = task(sender.clone());
     let caller = Caller::require();
@@ -131,23 +139,8 @@ pub(crate) struct Heartbeat<F> {
 /// Why a stream ends: its status, or `None` if it is complete or the client has gone.
 pub(crate) type Ended = Option<Status>;
 
-/// Sends the messages that `messages` makes of each page of a range, and `heartbeat` with the number
-/// of the last entry when nothing happens.
-pub(crate) async fn send_journal_pages<M: Send + 'static, F>(
-    context: &ReadContext,
-    range: JournalRange,
-    sender: &MessageSender<M>,
-    messages: impl Fn(Arc<JournalPage>) -> F + Send + Sync,
-    heartbeat: Heartbeat<impl Fn(u64, Verdict, bool) -> Option<M> + Send + Sync>,
-) -> Ended
-where
-    F: Future<Output = Result<Vec<M>, Status>> + Send,
-{
-    let sent = send_journal_while(context, range, sender, messages, heartbeat, |_| true);
-    sent.await.err().flatten()
-}
-
-/// As [`send_journal_pages`], but sends nothing under a verdict that `goes_on` rejects. It then returns the number
+/// Sends the messages that `messages` makes of each page of a range, and `heartbeat` with the number of the last
+/// entry when nothing happens. Sends nothing under a verdict that `goes_on` rejects: it then returns the number
 /// of the last entry whose messages were sent.
 pub(crate) async fn send_journal_while<M: Send + 'static, F>(
     context: &ReadContext,
@@ -249,15 +242,10 @@ where
 /// The verdict on everything that has been read from the store. A step is readable just before its
 /// verdict is published, so this waits for that.
 pub(crate) async fn verdict_after_read(context: &ReadContext) -> Result<Verdict, Status> {
-    let read_end = |context: &ReadContext, source: Source| {
-        let key = MetaKey::Counters.bytes();
-        let bytes = match source {
-            Source::Memory => Cached(&context.store).get(Column::Meta, key)?,
-            Source::Disk => context.store.get(Column::Meta, key)?,
-        };
-        decode_row::<CountersRow>(&bytes.unwrap_or_default()).map(|counters| counters.journal)
-    };
-    let stored = context.read_memory_first(1, read_end).await?;
+    let counters = context.read_memory_first(1, |_, ledger, _| {
+        row::<CountersRow>(ledger, MetaKey::Counters.bytes())
+    });
+    let stored = counters.await?.map_or(0, |it| it.journal);
     let mut journal = context.writer.watch_journal();
     let published = async { journal.wait_for(|end| *end >= stored).await.map(drop) };
     let published = tokio::time::timeout(HEARTBEAT, published)
@@ -298,7 +286,7 @@ pub(crate) fn check_retained(floor: JournalFloor, since: Time) -> Result<(), Sta
 /// count as earlier, so the caller needs [`check_retained`] afterwards.
 pub(crate) async fn last_before(context: &ReadContext, since: Time) -> Result<u64, Status> {
     let store = context.store.clone();
-    let end = *context.writer.watch_journal().borrow();
+    let end = context.journal_end();
     read_for_stream(move || last_recorded_before(&store, since, end)).await
 }
 
@@ -306,23 +294,15 @@ pub(crate) async fn last_before(context: &ReadContext, since: Time) -> Result<u6
 pub(crate) fn last_recorded_before(
     store: &Store,
     since: Time,
-    mut end: u64,
+    end: u64,
 ) -> Result<u64, LedgerError> {
-    let mut before = journal_floor(store)?.through;
-    while before < end {
-        let middle = before + (end - before).div_ceil(2);
-        let page = read_retained_journal(store, middle, 1, EntryFilter::All)?;
-        if page
+    last_early(journal_floor(store)?.through, end, |number| {
+        let page = read_retained_journal(store, number, 1, EntryFilter::All)?;
+        Ok(page
             .entries
             .first()
-            .is_some_and(|entry| entry.recorded_at < since)
-        {
-            before = middle;
-        } else {
-            end = middle - 1;
-        }
-    }
-    Ok(before)
+            .is_some_and(|entry| entry.recorded_at < since))
+    })
 }
 
 /// The entries from number `from` on.

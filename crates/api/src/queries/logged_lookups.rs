@@ -8,14 +8,13 @@ use interlock_node::storage::lookup_log::{PendingLookup, RequiredField};
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::sibling::ReadLookupsRequest;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
-use tokio_stream::Stream;
 use tonic::Status;
 
 use super::journal_stream::{MAX_WAITING, MessageSender, stream};
 use super::merged_lookups::MergedLookups;
 use crate::borrower::{Applicant, Names, Resolver};
-use crate::requests;
-use crate::{ReadContext, read_for_stream};
+use crate::queries::journal_stream::Messages;
+use crate::{ReadContext, read_for_stream, requests};
 
 /// The longest text that says what a look-up is for, in bytes.
 const MAX_PURPOSE_BYTES: usize = 64;
@@ -93,8 +92,7 @@ impl ReadContext {
     pub(crate) async fn logged_lookups(
         &self,
         mut request: v1::ListLookupsRequest,
-    ) -> Result<impl Stream<Item = Result<v1::ListLookupsResponse, Status>> + Send + use<>, Status>
-    {
+    ) -> Result<Messages<v1::ListLookupsResponse>, Status> {
         let mut violations = Violations::default();
         let from = requests::optional_time("from", request.from.as_ref(), &mut violations);
         let to = requests::optional_time("to", request.to.as_ref(), &mut violations);

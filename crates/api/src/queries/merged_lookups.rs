@@ -13,13 +13,12 @@ use interlock_wire::sibling::{ReadLookupsRequest, ReadLookupsResponse};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
-use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use tonic::transport::Channel;
 
 use super::journal_stream::{MessageSender, stream};
-use crate::responses;
-use crate::{ReadContext, read_for_stream};
+use crate::queries::journal_stream::{Messages, send_message};
+use crate::{ReadContext, read_for_stream, responses};
 
 /// The most messages that are read ahead from one log.
 const MAX_QUEUED: usize = 2;
@@ -30,9 +29,10 @@ const KEEP_ALIVE: Duration = Duration::from_millis(250);
 /// A node that is silent for this long counts as missing. Flushing its log may take 2 s of that.
 const SIBLING_TIMEOUT: Duration = Duration::from_secs(4);
 
-type Messages = mpsc::Receiver<Result<ReadLookupsResponse, Status>>;
+type LogMessages = mpsc::Receiver<Result<ReadLookupsResponse, Status>>;
 
 /// Merges the nodes' logs by time. The entries of one log keep their order.
+#[derive(Default)]
 pub(crate) struct MergedLookups {
     /// The logs that have not been read to their end.
     sources: Vec<Source>,
@@ -45,7 +45,7 @@ pub(crate) struct MergedLookups {
 struct Source {
     /// `None` for this node.
     sibling: Option<String>,
-    messages: Messages,
+    messages: LogMessages,
     lookups: VecDeque<v1::LoggedLookup>,
 }
 
@@ -57,7 +57,7 @@ impl ReadContext {
     pub fn read_own_lookups(
         &self,
         request: ReadLookupsRequest,
-    ) -> Result<ReceiverStream<Result<ReadLookupsResponse, Status>>, Status> {
+    ) -> Result<Messages<ReadLookupsResponse>, Status> {
         let directory = self.lookup_log.directory();
         let ReadLookupsRequest {
             from,
@@ -79,7 +79,7 @@ impl ReadContext {
         Ok(stream(MAX_QUEUED, async move |sender| {
             let send_all = async {
                 // The reader waits for this empty first message, which shows that the log can be read.
-                send(&sender, ReadLookupsResponse::default()).await?;
+                send_message(&sender, ReadLookupsResponse::default()).await?;
                 log.flush().await;
                 let since = if with_since {
                     oldest_entry(directory.clone()).await?
@@ -93,7 +93,7 @@ impl ReadContext {
                     incomplete: damaged.is_some() || log.state().missing > 0,
                     missing_nodes: Vec::new(),
                 });
-                send(
+                send_message(
                     &sender,
                     ReadLookupsResponse {
                         lookups: Vec::new(),
@@ -112,7 +112,7 @@ impl ReadContext {
         &self,
         request: ReadLookupsRequest,
     ) -> Result<MergedLookups, Status> {
-        let mut merged = MergedLookups::new();
+        let mut merged = MergedLookups::default();
         merged.add(None, self.read_own_lookups(request.clone())?.into_inner());
         if let Some(cluster) = &self.cluster {
             for (name, channel) in cluster.siblings() {
@@ -129,14 +129,6 @@ impl ReadContext {
 }
 
 impl MergedLookups {
-    fn new() -> Self {
-        Self {
-            sources: Vec::new(),
-            coverage: v1::LookupCoverage::default(),
-            damaged: None,
-        }
-    }
-
     /// The next look-ups, or `None` at the end. A batch is empty if the search has found nothing
     /// new, so that the caller can keep its own stream alive.
     ///
@@ -171,7 +163,7 @@ impl MergedLookups {
         earliest.lookups.pop_front()
     }
 
-    fn add(&mut self, sibling: Option<String>, messages: Messages) {
+    fn add(&mut self, sibling: Option<String>, messages: LogMessages) {
         self.sources.push(Source {
             sibling,
             messages,
@@ -217,7 +209,7 @@ impl MergedLookups {
     }
 }
 
-fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {
+fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> LogMessages {
     let silent = |_| Status::unavailable("the node does not answer");
     let messages = stream(MAX_QUEUED, async move |sender| {
         let relay = async {
@@ -228,7 +220,7 @@ fn read_sibling(channel: Channel, request: ReadLookupsRequest) -> Messages {
                 .await
                 .map_err(silent)??
             {
-                send(&sender, message).await?;
+                send_message(&sender, message).await?;
             }
             Ok::<(), Status>(())
         };
@@ -271,7 +263,7 @@ async fn send_entries(
         .await?;
 
         if !lookups.is_empty() || sent_at.elapsed() >= KEEP_ALIVE {
-            send(
+            send_message(
                 sender,
                 ReadLookupsResponse {
                     lookups,
@@ -290,16 +282,6 @@ async fn send_entries(
         );
     }
     Ok(reader.damaged().first().cloned())
-}
-
-async fn send(
-    sender: &MessageSender<ReadLookupsResponse>,
-    message: ReadLookupsResponse,
-) -> Result<(), Status> {
-    sender
-        .send(Ok(message))
-        .await
-        .map_err(|_| Status::cancelled("the client has gone"))
 }
 
 /// Reads files on a thread that may wait for the disk.
@@ -340,7 +322,7 @@ mod tests {
     }
 
     /// A log with these batches of times. Without `last`, its stream breaks off after them.
-    fn log(batches: &[&[i64]], last: Option<ReadLookupsResponse>) -> Messages {
+    fn log(batches: &[&[i64]], last: Option<ReadLookupsResponse>) -> LogMessages {
         let (sender, messages) = mpsc::channel(16);
         let entry = |time: &i64| v1::LoggedLookup {
             at: Some(at(*time)),
@@ -380,7 +362,7 @@ mod tests {
 
     #[tokio::test]
     async fn logs_are_merged_by_time_across_batches() {
-        let mut merged = MergedLookups::new();
+        let mut merged = MergedLookups::default();
         merged.add(None, log(&[&[3, 4], &[9]], Some(end(3, None))));
         merged.add(
             Some("b".into()),
@@ -396,7 +378,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_sibling_that_breaks_off_is_missing_and_a_damaged_one_is_named() {
-        let mut merged = MergedLookups::new();
+        let mut merged = MergedLookups::default();
         merged.add(None, log(&[&[2, 5]], Some(end(2, None))));
         merged.add(Some("b".into()), log(&[&[1, 3]], None));
         merged.add(
@@ -411,7 +393,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_failure_of_the_own_log_fails_the_call() {
-        let mut merged = MergedLookups::new();
+        let mut merged = MergedLookups::default();
         merged.add(None, log(&[&[1]], None));
         assert!(times(&mut merged).await.is_err());
     }

@@ -8,3 +8,4 @@ pub(crate) mod exposure;
 pub(crate) mod journal_stream;
 pub(crate) mod logged_lookups;
 mod merged_lookups;
+pub(crate) mod records;

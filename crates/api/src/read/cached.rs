@@ -23,24 +23,27 @@ pub(crate) enum Source {
 
 impl ReadContext {
     /// Reads the rows of `items` tags or statements: from memory if they are few, and from disk if that fails.
+    /// `read` gets the view of the store that belongs to its [`Source`].
     pub(crate) async fn read_memory_first<T: Send + 'static>(
         &self,
         items: usize,
-        read: impl Fn(&Self, Source) -> Result<T, LedgerError> + Send + 'static,
+        read: impl Fn(&Self, &dyn Ledger, Source) -> Result<T, LedgerError> + Send + 'static,
     ) -> Result<T, Status> {
         if items <= MAX_INLINE_ITEMS
-            && let Ok(value) = read(self, Source::Memory)
+            && let Ok(value) = read(self, &Cached(&self.store), Source::Memory)
         {
             return Ok(value);
         }
-        let this = self.clone();
         // Boxed to keep the future small for calls that memory answers.
-        Box::pin(read_store(move || read(&this, Source::Disk))).await
+        Box::pin(read_store(self, move |this| {
+            read(&this, &this.store, Source::Disk)
+        }))
+        .await
     }
 }
 
 /// The store's small rows that are in memory. Reading anything else fails.
-pub(crate) struct Cached<'a>(pub &'a Store);
+struct Cached<'a>(&'a Store);
 
 impl Ledger for Cached<'_> {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {

@@ -4,18 +4,16 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::AuditLinkRow;
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row, number_key};
-use interlock_engine::replica::subject_evidence;
 use interlock_record::{Statement, SubjectTag};
-use interlock_wire::{Violations, time, v1};
+use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::borrower::Usage;
-use super::super::review::audit_entry;
-use super::super::review::pages::ANY_PAGE;
-use super::super::{ReadContext, read_store};
 use super::Period;
 use super::scan::ROWS_PER_STEP;
-use crate::requests;
+use crate::responses::instant;
+use crate::review::audit_entry;
+use crate::review::pages::ANY_PAGE;
+use crate::{ReadContext, read_store, requests};
 
 /// The most entries that are read for one page.
 const MAX_SEARCHED: u64 = 200_000;
@@ -43,7 +41,7 @@ impl AuditedBorrower {
     fn read(context: &ReadContext, tags: BTreeSet<SubjectTag>) -> Result<Self, LedgerError> {
         let mut recalls = Vec::new();
         for tag in &tags {
-            let known = subject_evidence(&context.store, &context.charters.now(), *tag)?.statements;
+            let known = context.evidence_on(*tag)?.statements;
             recalls.extend(
                 known
                     .iter()
@@ -89,15 +87,19 @@ impl AuditSearch {
         if borrower.is_some() {
             let mut violations = Violations::default();
             let named = context
-                .resolve((None, borrower.as_mut()), Usage::Read, &mut violations)
+                .resolve_optional(borrower.as_mut(), &mut violations)
                 .await?;
             let tags = context
                 .with_customer(violations.finish(named)?)
                 .await?
                 .tags()
                 .collect();
-            let context = context.clone();
-            audited = Some(read_store(move || AuditedBorrower::read(&context, tags)).await?);
+            audited = Some(
+                read_store(context, move |context| {
+                    AuditedBorrower::read(&context, tags)
+                })
+                .await?,
+            );
         }
 
         Ok(Self {
@@ -116,7 +118,7 @@ impl AuditSearch {
         (key, value): &Row,
     ) -> Result<Option<v1::AuditEntry>, LedgerError> {
         let mut entry = audit_entry(key, value);
-        let Some(at) = entry.at.and_then(|at| time(&at).ok()) else {
+        let Some(at) = instant(entry.at) else {
             return Ok(Some(entry));
         };
         let subject = SubjectTag::from_slice(&entry.subject);
@@ -151,14 +153,13 @@ pub(crate) async fn audit_page(
         start,
         limit,
     } = request;
-    let period = Period::read(from.as_ref(), to.as_ref())?;
+    let period = Period::read(from, to)?;
     let search = AuditSearch::new(context, period, Some(filter.unwrap_or_default())).await?;
     let mut violations = Violations::default();
     let limit = requests::page_limit(limit, ANY_PAGE, &mut violations);
     let limit = violations.finish(Some(limit))?;
 
-    let context = context.clone();
-    read_store(move || {
+    read_store(context, move |context| {
         let head = context.audit_head()?.number;
         let start = if start == 0 { head } else { start.min(head) };
         let mut page = v1::SearchAuditResponse {

@@ -1,26 +1,26 @@
 //! The rows of the exports.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow, PackedLoanRow};
-use interlock_engine::ledger::{CUSTOMERS, Column, LOANS, LedgerError, reference_of_key};
+use interlock_engine::ledger::{Column, LedgerError, reference_of_key};
 use interlock_node::checks::recorded_check;
 use interlock_record::{Span, SubjectTag};
-use interlock_wire::{ErrorReason, refusal, time, v1};
+use interlock_wire::{ErrorReason, refusal, v1};
 use prost_types::Timestamp;
-use tokio_stream::{Stream, StreamExt as _};
+use tokio_stream::StreamExt as _;
 use tonic::Status;
 
-use super::super::borrower::{Borrower, Timing};
-use super::super::{ReadContext, SubjectScan, decode_row, read_for_stream};
 use super::Period;
 use super::audit_search::AuditSearch;
 use super::history::{flag_histories, involving_me};
 use super::scan::{ROWS_PER_STEP, Scanner, chunked};
+use crate::borrower::Borrower;
 use crate::queries::absent::ReportSchedule;
 use crate::queries::arrears::ArrearsReader;
-use crate::responses;
+use crate::queries::journal_stream::Messages;
+use crate::responses::instant;
+use crate::{ReadContext, SubjectScan, decode_row, read_for_stream, responses};
 
 type Part = v1::ExportResponse;
 
@@ -33,24 +33,19 @@ pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
                 found.extend(exported_decision(context, subject, &decode_row(value)?)?);
             }
         }
-        Ok(chunked(found, |part: &mut Part| &mut part.decisions))
+        Ok(chunked(found, |part| &mut part.decisions))
     });
     sent.await.map(|()| Part::default())
 }
 
 pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
-    let scan = SubjectScan::from(
-        &scanner.context.store,
-        Column::Local,
-        CUSTOMERS,
-        ROWS_PER_STEP,
-    );
+    let scan = SubjectScan::customers(&scanner.context.store, ROWS_PER_STEP);
     let sent = scanner.rows(scan, (), |context, (), rows| {
         let mut found = Vec::new();
         for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
             found.extend(exported_customer(context, reference)?);
         }
-        Ok(chunked(found, |part: &mut Part| &mut part.decisions))
+        Ok(chunked(found, |part| &mut part.decisions))
     });
     sent.await.map(|()| Part::default())
 }
@@ -66,7 +61,7 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
                 .into_iter()
                 .filter(|history| {
                     history.flag.as_ref().is_some_and(|flag| {
-                        flag.issuer == context.me.as_str() && is_within(flag.time.as_ref(), *period)
+                        flag.issuer == context.me.as_str() && is_within(flag.time, *period)
                     })
                 });
             found.extend(own.map(|flag| v1::FlagHistory {
@@ -74,7 +69,7 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
                 ..flag
             }));
         }
-        Ok(chunked(found, |part: &mut Part| &mut part.flags))
+        Ok(chunked(found, |part| &mut part.flags))
     });
     sent.await.map(|_| Part::default())
 }
@@ -92,12 +87,7 @@ pub(super) async fn stale_loans(
     let schedule = read_for_stream(move || ReportSchedule::read(&context, report_interval)).await?;
 
     // The loans that are listed for other reasons than their flags' age. They may be listed for that too.
-    let loans = SubjectScan::prefixed(
-        &scanner.context.store,
-        Column::Retention,
-        LOANS,
-        ROWS_PER_STEP,
-    );
+    let loans = SubjectScan::loans(&scanner.context.store, ROWS_PER_STEP);
     let found = scanner.rows(
         loans,
         (Vec::new(), schedule),
@@ -136,14 +126,14 @@ pub(super) async fn stale_loans(
                 stale.absence = other.absence;
                 stale.report_due_at = other.report_due_at;
             }
-            Ok(chunked(found, |part: &mut Part| &mut part.stale_loans))
+            Ok(chunked(found, |part| &mut part.stale_loans))
         },
     );
     let (_, _, others) = sent.await?;
 
     let rest: Vec<_> = others.into_values().collect();
     scanner
-        .send(chunked(rest, |part: &mut Part| &mut part.stale_loans))
+        .send_list(rest, |part| &mut part.stale_loans)
         .await?;
     Ok(Part::default())
 }
@@ -160,7 +150,7 @@ pub(super) async fn checks(scanner: Scanner<Part>, period: Period) -> Result<Par
                 .flat_map(|it| CheckRow::current(it, context.now()));
             let found = rows
                 .map(|it| recorded_check(&it))
-                .filter(|it| is_within(it.at.as_ref(), period));
+                .filter(|it| is_within(it.at, period));
             chunked(found.collect(), |part: &mut Part| &mut part.checks)
         }))
     });
@@ -173,19 +163,17 @@ pub(super) async fn audit(scanner: Scanner<Part>, search: AuditSearch) -> Result
         let found = rows
             .iter()
             .filter_map(|row| search.select(context, row).transpose());
-        Ok(chunked(
-            found.collect::<Result<_, _>>()?,
-            |part: &mut Part| &mut part.audit,
-        ))
+        Ok(chunked(found.collect::<Result<_, _>>()?, |part| {
+            &mut part.audit
+        }))
     });
     sent.await.map(|_| Part::default())
 }
 
 pub(super) async fn lookups(
     scanner: Scanner<Part>,
-    log: impl Stream<Item = Result<v1::ListLookupsResponse, Status>>,
+    mut log: Messages<v1::ListLookupsResponse>,
 ) -> Result<Part, Status> {
-    let mut log = pin!(log);
     while let Some(part) = log.try_next().await? {
         if let Some(node) = part.missing_nodes.first() {
             let why = format!("the look-up log of the node {node} cannot be read");
@@ -202,9 +190,8 @@ pub(super) async fn lookups(
 }
 
 /// A damaged row has no time. No filter hides it.
-fn is_within(at: Option<&Timestamp>, period: Period) -> bool {
-    at.and_then(|at| time(at).ok())
-        .is_none_or(|at| period.contains(at))
+fn is_within(at: Option<Timestamp>, period: Period) -> bool {
+    instant(at).is_none_or(|at| period.contains(at))
 }
 
 /// Removes the evidence, which may be other members' applications and loans.
@@ -218,7 +205,7 @@ fn without_evidence(mut decision: v1::SubjectDecision) -> v1::SubjectDecision {
 impl ReadContext {
     /// The references of the customers registered with a tag.
     pub(crate) fn references(&self, subject: SubjectTag) -> Result<Vec<String>, LedgerError> {
-        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let local = self.local_row(subject)?;
         Ok(local
             .customers
             .into_iter()
@@ -262,8 +249,8 @@ fn exported_customer(
     if profile.tags.is_empty() {
         return Ok(None);
     }
-    let person = context.decide(&borrower, &profile, Timing::InForce, context.now());
-    let (_, decision) = context.result(&person, &context.evidence(&profile)?)?;
+    let person = context.decide(&borrower, &profile, context.now());
+    let decision = context.result_of(&person)?;
     let customers = vec![person.of_customer(reference, &context.required_peppers())];
     Ok(Some(without_evidence(v1::SubjectDecision {
         customers,

@@ -3,15 +3,14 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::{LedgerError, Row, evidence_of};
-use interlock_engine::replica::{DisputeRole, SubjectEvidence, own_case_number, subject_evidence};
-use interlock_record::{
-    DisputeGround, MemberId, Outcome, Position, Statement, StatementId, SubjectTag, Time,
-};
+use interlock_engine::replica::{DisputeRole, SubjectEvidence, own_case_number};
+use interlock_record::{DisputeGround, Outcome, Position, SubjectTag, Time};
 use interlock_rules::evidence::Activity;
 use interlock_rules::timeline::{Disputes, dispute_of};
 use interlock_wire::{timestamp, v1};
 
-use super::super::ReadContext;
+use crate::ReadContext;
+use crate::queries::disputes::{ground_number, ground_of};
 use crate::responses::ended_because;
 
 /// When and why a flag was taken back.
@@ -40,7 +39,7 @@ impl Course {
         let outcome = self.closed.and_then(|(_, outcome)| outcome);
         v1::DisputeHistory {
             subject: subject.0.to_vec(),
-            ground: ground.map_or(0, |ground| ground.number().into()),
+            ground: ground_number(ground),
             since: Some(timestamp(self.since)),
             deadline: Some(timestamp(self.deadline)),
             closed_at: self.closed.map(|(at, _)| timestamp(at)),
@@ -48,16 +47,6 @@ impl Course {
             ..Default::default()
         }
     }
-}
-
-fn ground_of(known: &SubjectEvidence, disputed: StatementId) -> Option<DisputeGround> {
-    known
-        .statements
-        .iter()
-        .find_map(|placed| match &placed.statement {
-            Statement::Dispute(dispute) if dispute.flag == disputed => dispute.ground,
-            _ => None,
-        })
 }
 
 impl ReadContext {
@@ -86,7 +75,7 @@ impl ReadContext {
             let answer = dispute.answer.map(|it| (it.position.time, it.outcome));
             let course = Course::new(dispute.since(), dispute.deadline, answer, self.now());
             let history = v1::DisputeHistory {
-                issuer_name: member_name(self, flag.position.member),
+                issuer_name: self.reporter(flag.position.member).name,
                 own: flag.position.member == self.me,
                 opened_here: dispute.statements().any(|it| it.position.member == self.me),
                 reason: v1::Reason::from(flag.reason).into(),
@@ -101,21 +90,11 @@ impl ReadContext {
     }
 }
 
-pub(super) fn member_name(context: &ReadContext, member: MemberId) -> String {
-    let charters = context.charters.now();
-    charters
-        .newest()
-        .members
-        .get(&member)
-        .map_or_else(|| member.to_string(), |it| it.name.clone())
-}
-
 /// The subjects in these evidence rows on which this member has made a statement.
 pub(super) fn involving_me(
     context: &ReadContext,
     rows: &[Row],
 ) -> impl Iterator<Item = Result<(SubjectTag, SubjectEvidence), LedgerError>> {
-    let charters = context.charters.now();
     let read = move |subject| {
         let stored = evidence_of(&context.store, subject)?.unwrap_or_default();
         if stored
@@ -125,10 +104,7 @@ pub(super) fn involving_me(
         {
             return Ok(None);
         }
-        Ok(Some((
-            subject,
-            subject_evidence(&context.store, &charters, subject)?,
-        )))
+        Ok(Some((subject, context.evidence_on(subject)?)))
     };
     rows.iter()
         .filter_map(move |(key, _)| read(SubjectTag::from_slice(key)?).transpose())
@@ -155,7 +131,7 @@ pub(super) fn flag_histories(
         }
         v1::FlagHistory {
             flag: Some(account),
-            issuer_name: member_name(context, flag.position.member),
+            issuer_name: context.reporter(flag.position.member).name,
             taken_back_at: taken_back.map(|(at, _)| timestamp(at)),
             taken_back_because: taken_back.map_or(0, |(_, because)| because.into()),
             ..Default::default()
@@ -182,7 +158,7 @@ fn activity_dispute_histories(
         history.opened_here = opened_here;
 
         if activity.position.member == context.me {
-            history.issuer_name = member_name(context, context.me);
+            history.issuer_name = context.reporter(context.me).name;
             history.case_ref = own_case_number(&context.store, *id)?.unwrap_or_default();
             history.own = true;
             history.activities = 1;

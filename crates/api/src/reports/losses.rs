@@ -3,10 +3,11 @@
 use interlock_engine::replica::JournalEvent;
 use interlock_record::Time;
 use interlock_types::audit::AuditRow;
-use interlock_wire::{time, timestamp, v1};
+use interlock_wire::v1;
 use prost::Message as _;
 
 use super::Period;
+use crate::responses::{instant, stored_time};
 
 /// The period whose loss an audit entry acknowledges. Unlike the journal, that log is never trimmed.
 pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
@@ -20,28 +21,27 @@ pub(super) fn lost_period(entry: &v1::AuditEntry) -> Option<v1::LostPeriod> {
             until: entry.at,
         });
     };
-    let at = |micros| Time::from_micros(micros).map(timestamp);
+
     (!loss.is_store_intact).then(|| v1::LostPeriod {
-        since: loss.since.and_then(at),
-        until: at(loss.committed_at.unwrap_or(loss.found_at)),
+        since: loss.since.and_then(stored_time),
+        until: stored_time(loss.committed_at.unwrap_or(loss.found_at)),
     })
 }
 
 /// Whether a loss reaches into the time for which a person's report lists changes or look-ups.
 /// Who the person is cannot matter: the loss may have taken every trace of them.
 pub(super) fn affects_person(report: &v1::ReportPersonResponse) -> bool {
-    let read = |at: Option<prost_types::Timestamp>| time(&at?).ok();
-    let changes = read(report.changes_after);
+    let changes = instant(report.changes_after);
     let lookups = report
         .lookup_coverage
         .as_ref()
-        .and_then(|log| read(log.since));
+        .and_then(|log| instant(log.since));
     // An untrimmed journal has no start, which sorts first.
     let start = changes.min(lookups.or(changes));
     report
         .lost_periods
         .iter()
-        .any(|lost| start <= read(lost.until))
+        .any(|lost| start <= instant(lost.until))
 }
 
 /// Reads the journal from the start of a period until now.
@@ -102,6 +102,7 @@ impl PeriodLosses {
 mod tests {
     use interlock_types::audit::AuditFacts;
     use interlock_types::loss::LossRow;
+    use interlock_wire::timestamp;
 
     use super::*;
 

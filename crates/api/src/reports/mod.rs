@@ -15,31 +15,29 @@ use std::iter::once;
 use std::sync::Arc;
 
 use interlock_engine::local::Actor;
+use interlock_node::access::Caller;
+use interlock_node::storage::lookup_log::RequiredField;
 use interlock_record::{SubjectTag, Time};
 use interlock_types::audit::RESULTS_REPORT;
 use interlock_wire::v1::reports_server::Reports;
 use interlock_wire::{Violations, v1};
 use prost_types::Timestamp;
-use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Status};
 
 use self::audit_search::AuditSearch;
 pub(super) use self::audit_search::audit_page;
 use self::exposure::ExposureExport;
 use self::month::Month;
 pub(super) use self::person::Search;
-use interlock_node::access::Caller;
-use interlock_node::storage::lookup_log::RequiredField;
-
-use super::borrower::{Names, Usage};
-use super::casework::Summaries;
-use super::write::{AuditEntry, Disclosure};
-use super::{ArrearsMonitor, ReadContext, Reply, WriteContext, deref_to_read_context, read_store};
-use crate::queries::journal_stream::{check_retained, floor};
-use crate::requests;
-use crate::requests::person::{Origin, or_account, origin};
-
-type Parts<M> = ReceiverStream<Result<M, Status>>;
+use self::scan::respond;
+use crate::borrower::{Names, Usage};
+use crate::casework::Summaries;
+use crate::queries::journal_stream::{Messages, check_retained, floor};
+use crate::queries::logged_lookups::log_explanation;
+use crate::requests::checked;
+use crate::requests::person::{Origin, or_account};
+use crate::write::{AuditEntry, Disclosure};
+use crate::{ArrearsMonitor, Reply, WriteContext, deref_to_read_context, read_store, requests};
 
 /// A span of time that includes `from` and excludes `to`.
 #[derive(Debug, Clone, Copy)]
@@ -51,7 +49,6 @@ struct Period {
 /// The `Reports` service.
 #[derive(Clone)]
 pub(crate) struct ReportsService {
-    pub read: ReadContext,
     pub write: WriteContext,
     /// Shared with the `Casework` service.
     pub summaries: Arc<Summaries>,
@@ -63,35 +60,34 @@ deref_to_read_context!(ReportsService);
 
 #[tonic::async_trait]
 impl Reports for ReportsService {
-    type ExportDecisionsStream = Parts<v1::ExportResponse>;
-    type ExportFlagsStream = Parts<v1::ExportResponse>;
-    type ExportStaleLoansStream = Parts<v1::ExportResponse>;
-    type ExportChecksStream = Parts<v1::ExportResponse>;
-    type ExportExposureStream = Parts<v1::ExportResponse>;
-    type ExportAuditStream = Parts<v1::ExportResponse>;
-    type ExportLookupsStream = Parts<v1::ExportResponse>;
-    type ReportPersonStream = Parts<v1::ReportPersonResponse>;
-    type ReportMonthStream = Parts<v1::ReportMonthResponse>;
-    type ReportResultsStream = Parts<v1::ReportResultsResponse>;
+    type ExportDecisionsStream = Messages<v1::ExportResponse>;
+    type ExportFlagsStream = Messages<v1::ExportResponse>;
+    type ExportStaleLoansStream = Messages<v1::ExportResponse>;
+    type ExportChecksStream = Messages<v1::ExportResponse>;
+    type ExportExposureStream = Messages<v1::ExportResponse>;
+    type ExportAuditStream = Messages<v1::ExportResponse>;
+    type ExportLookupsStream = Messages<v1::ExportResponse>;
+    type ReportPersonStream = Messages<v1::ReportPersonResponse>;
+    type ReportMonthStream = Messages<v1::ReportMonthResponse>;
+    type ReportResultsStream = Messages<v1::ReportResultsResponse>;
 
     async fn export_decisions(
         &self,
         call: Call<v1::ExportDecisionsRequest>,
     ) -> Reply<Self::ExportDecisionsStream> {
-        let v1::ExportDecisionsRequest { customers, by, why } = call.get_ref();
-        let origin = origin(&call, self.country)?;
-        let requester = or_account(by, why, &origin)?;
-        let detail = if *customers {
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let detail = if request.customers {
             "decisions on customers"
         } else {
             "decisions"
         };
         self.audit_disclosure(&origin, requester, "EXPORT", None, detail.to_owned())
             .await?;
-        Ok(if *customers {
-            self.respond(export::customers)
+        Ok(if request.customers {
+            respond(self, export::customers)
         } else {
-            self.respond(export::decisions)
+            respond(self, export::decisions)
         })
     }
 
@@ -99,41 +95,36 @@ impl Reports for ReportsService {
         &self,
         call: Call<v1::ExportFlagsRequest>,
     ) -> Reply<Self::ExportFlagsStream> {
-        let v1::ExportFlagsRequest { from, to, by, why } = call.get_ref();
-        let origin = origin(&call, self.country)?;
-        let requester = or_account(by, why, &origin)?;
-        let period = Period::read(from.as_ref(), to.as_ref())?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let period = Period::read(request.from, request.to)?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, period.describe("flags"))
             .await?;
-        Ok(self.respond(move |scanner| export::flags(scanner, period)))
+        Ok(respond(self, move |scanner| export::flags(scanner, period)))
     }
 
     async fn export_stale_loans(
         &self,
         call: Call<v1::ExportStaleLoansRequest>,
     ) -> Reply<Self::ExportStaleLoansStream> {
-        let v1::ExportStaleLoansRequest {
-            with_disputed,
-            by,
-            why,
-        } = call.get_ref();
-        let origin = origin(&call, self.country)?;
-        let requester = or_account(by, why, &origin)?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
         self.audit_disclosure(&origin, requester, "EXPORT", None, "stale loans".to_owned())
             .await?;
-        let with_disputed = *with_disputed;
+        let with_disputed = request.with_disputed;
         let interval = self.arrears.report_interval;
-        Ok(self.respond(move |scanner| export::stale_loans(scanner, with_disputed, interval)))
+        Ok(respond(self, move |scanner| {
+            export::stale_loans(scanner, with_disputed, interval)
+        }))
     }
 
     async fn export_checks(
         &self,
         call: Call<v1::ExportChecksRequest>,
     ) -> Reply<Self::ExportChecksStream> {
-        let v1::ExportChecksRequest { from, to, by, why } = call.get_ref();
-        let origin = origin(&call, self.country)?;
-        let requester = or_account(by, why, &origin)?;
-        let period = Period::read(from.as_ref(), to.as_ref())?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let period = Period::read(request.from, request.to)?;
         self.audit_disclosure(
             &origin,
             requester,
@@ -142,15 +133,16 @@ impl Reports for ReportsService {
             period.describe("checks"),
         )
         .await?;
-        Ok(self.respond(move |scanner| export::checks(scanner, period)))
+        Ok(respond(self, move |scanner| {
+            export::checks(scanner, period)
+        }))
     }
 
     async fn export_exposure(
         &self,
         call: Call<v1::ExportExposureRequest>,
     ) -> Reply<Self::ExportExposureStream> {
-        let origin = origin(&call, self.country)?;
-        let request = call.into_inner();
+        let (origin, request) = self.accept(call)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
         let filter = exposure::read_filter(&request, self.now())?;
 
@@ -170,24 +162,17 @@ impl Reports for ReportsService {
         };
         self.audit_disclosure(&origin, requester, "EXPORT", None, export.describe())
             .await?;
-        Ok(self.respond(move |scanner| export.send(scanner)))
+        Ok(respond(self, move |scanner| export.send(scanner)))
     }
 
     async fn export_audit(
         &self,
         call: Call<v1::ExportAuditRequest>,
     ) -> Reply<Self::ExportAuditStream> {
-        let origin = origin(&call, self.country)?;
-        let v1::ExportAuditRequest {
-            from,
-            to,
-            by,
-            why,
-            filter,
-        } = call.into_inner();
-        let requester = or_account(&by, &why, &origin)?;
-        let period = Period::read(from.as_ref(), to.as_ref())?;
-        let search = AuditSearch::new(self, period, filter).await?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let period = Period::read(request.from, request.to)?;
+        let search = AuditSearch::new(self, period, request.filter).await?;
         self.audit_disclosure(
             &origin,
             requester,
@@ -196,18 +181,17 @@ impl Reports for ReportsService {
             period.describe("audit log"),
         )
         .await?;
-        Ok(self.respond(move |scanner| export::audit(scanner, search)))
+        Ok(respond(self, move |scanner| export::audit(scanner, search)))
     }
 
     async fn export_lookups(
         &self,
         call: Call<v1::ExportLookupsRequest>,
     ) -> Reply<Self::ExportLookupsStream> {
-        let origin = origin(&call, self.country)?;
-        let v1::ExportLookupsRequest { query, by, why } = call.into_inner();
-        let requester = or_account(&by, &why, &origin)?;
-        let query = query.unwrap_or_default();
-        let period = Period::read(query.from.as_ref(), query.to.as_ref())?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let query = request.query.unwrap_or_default();
+        let period = Period::read(query.from, query.to)?;
         let log = self.logged_lookups(query).await?;
         self.audit_disclosure(
             &origin,
@@ -217,15 +201,14 @@ impl Reports for ReportsService {
             period.describe("look-up log"),
         )
         .await?;
-        Ok(self.respond(move |scanner| export::lookups(scanner, log)))
+        Ok(respond(self, move |scanner| export::lookups(scanner, log)))
     }
 
     async fn report_person(
         &self,
         call: Call<v1::ReportPersonRequest>,
     ) -> Reply<Self::ReportPersonStream> {
-        let origin = origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let resolver = self
             .resolver(Names::of(None, request.borrower.as_ref()))
             .await?;
@@ -241,17 +224,13 @@ impl Reports for ReportsService {
         let requester = or_account(&request.by, &request.why, &origin)?;
         resolver.check_audited(&origin, &[&request.why, &request.by])?;
         let texts = (request.purpose, request.consent);
-        resolver.check_lookup_texts(&texts, &[])?;
         let subject = borrower.preferred().current;
-        let logged = self
-            .lookup_log
-            .begin(&Caller::require()?, texts, once(Some(subject)))?;
+        let logged = log_explanation(self, &resolver, texts, subject)?;
 
-        let this = self.clone();
         let mut counted = self.counted_person(&borrower).await;
         // An answer to an access request must be complete.
         counted.error.take().map_or(Ok(()), Err)?;
-        let file = read_store(move || this.person_file(borrower, &counted)).await?;
+        let file = read_store(self, move |this| this.person_file(borrower, &counted)).await?;
 
         self.audit_disclosure(
             &origin,
@@ -262,34 +241,31 @@ impl Reports for ReportsService {
         )
         .await?;
         logged.answered(self.now(), once(file.result()));
-        Ok(self.respond(move |scanner| person::send(scanner, file)))
+        Ok(respond(self, move |scanner| person::send(scanner, file)))
     }
 
     async fn report_month(
         &self,
         call: Call<v1::ReportMonthRequest>,
     ) -> Reply<Self::ReportMonthStream> {
-        let v1::ReportMonthRequest { month, by, why } = call.get_ref();
-        let origin = origin(&call, self.country)?;
-        let requester = or_account(by, why, &origin)?;
-        let mut violations = Violations::default();
-        let month = violations.check("month", Month::read(month, &self.time_zone, self.now()));
-        let Month { name, period } = violations.finish(month)?;
+        let (origin, request) = self.accept(call)?;
+        let requester = or_account(&request.by, &request.why, &origin)?;
+        let month = Month::read(&request.month, &self.time_zone, self.now());
+        let Month { name, period } = checked("month", month)?;
         check_retained(floor(self).await?, period.from)?;
         self.audit_disclosure(&origin, requester, "REPORT", None, format!("month {name}"))
             .await?;
-        Ok(self.respond(move |scanner| month::send(scanner, period)))
+        Ok(respond(self, move |scanner| month::send(scanner, period)))
     }
 
     async fn report_results(
         &self,
         call: Call<v1::ReportResultsRequest>,
     ) -> Reply<Self::ReportResultsStream> {
-        let request = call.get_ref();
-        let origin = origin(&call, self.country)?;
+        let (origin, request) = self.accept(call)?;
         let requester = or_account(&request.by, &request.why, &origin)?;
-        let period = Period::read(request.from.as_ref(), request.to.as_ref())?;
-        let criteria = results::read_criteria(request)?;
+        let period = Period::read(request.from, request.to)?;
+        let criteria = results::read_criteria(&request)?;
         self.audit_disclosure(
             &origin,
             requester,
@@ -300,7 +276,7 @@ impl Reports for ReportsService {
         .await?;
         let caller = Caller::require()?;
         let summaries = self.summaries.clone();
-        Ok(self.respond(move |scanner| {
+        Ok(respond(self, move |scanner| {
             caller.scope(results::send(scanner, summaries, period, criteria))
         }))
     }
@@ -327,24 +303,13 @@ impl ReportsService {
             )
             .await
     }
-
-    fn respond<M, F>(
-        &self,
-        task: impl FnOnce(scan::Scanner<M>) -> F + Send + 'static,
-    ) -> Response<Parts<M>>
-    where
-        M: scan::Part,
-        F: Future<Output = Result<M, Status>> + Send,
-    {
-        Response::new(scan::start(self.read.clone(), task))
-    }
 }
 
 impl Period {
-    fn read(from: Option<&Timestamp>, to: Option<&Timestamp>) -> Result<Self, Status> {
+    fn read(from: Option<Timestamp>, to: Option<Timestamp>) -> Result<Self, Status> {
         let mut violations = Violations::default();
-        let from = requests::optional_time("from", from, &mut violations);
-        let to = requests::optional_time("to", to, &mut violations);
+        let from = requests::optional_time("from", from.as_ref(), &mut violations);
+        let to = requests::optional_time("to", to.as_ref(), &mut violations);
         let period = from.zip(to).map(|(from, to)| Self {
             from: from.unwrap_or(Time::MIN),
             to: to.unwrap_or(Time::MAX),

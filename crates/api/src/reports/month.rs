@@ -3,11 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::rows::{LocalRow, measure};
+use interlock_engine::ledger::rows::measure;
 use interlock_engine::ledger::{Column, LedgerError, Row, decision_of};
-use interlock_engine::replica::{
-    JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, subject_evidence,
-};
+use interlock_engine::replica::{JournalEntry, JournalEvent, LocalEvent, SubjectEvidence};
 use interlock_record::{CureKind, Measure, Position, Reason, Severity, SubjectTag, Time};
 use interlock_rules::evidence::Cure;
 use interlock_store::Store;
@@ -16,14 +14,14 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tonic::Status;
 
-use super::super::activities::counted_disputes;
-use super::super::{ReadContext, SubjectScan};
 use super::Period;
 use super::history::involving_me;
 use super::losses::PeriodLosses;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
+use crate::activities::counted_disputes;
 use crate::queries::journal_stream::{check_retained, floor, last_before};
-use crate::responses::measure_number;
+use crate::responses::{instant, measure_change, measure_number, start_of_day};
+use crate::{ReadContext, SubjectScan};
 
 type Part = v1::ReportMonthResponse;
 type Changes = BTreeMap<(Measure, Measure), u64>;
@@ -48,14 +46,6 @@ pub(super) struct Month {
 
 impl Month {
     pub(super) fn read(text: &str, zone: &TimeZone, now: Time) -> Result<Self, &'static str> {
-        let start = |day: Date| {
-            Time::from_micros(
-                day.to_zoned_datetime(zone.clone())
-                    .ok()?
-                    .timestamp()
-                    .as_microsecond(),
-            )
-        };
         let first = if text.len() == 7 {
             format!("{text}-01").parse::<Date>().ok()
         } else {
@@ -63,8 +53,8 @@ impl Month {
         };
         let period = first.and_then(|first| {
             Some(Period {
-                from: start(first)?,
-                to: start(first.last_of_month().tomorrow().ok()?)?,
+                from: start_of_day(first, zone)?,
+                to: start_of_day(first.last_of_month().tomorrow().ok()?, zone)?,
             })
         });
         let period = period.ok_or("expected a month such as 2026-03")?;
@@ -92,12 +82,11 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     let context = &scanner.context;
     let mut disputes = counted_disputes(context).await?;
     disputes.retain(|dispute| {
-        let [since, closed_at] =
-            [dispute.since, dispute.closed_at].map(|at| interlock_wire::time(&at?).ok());
+        let [since, closed_at] = [dispute.since, dispute.closed_at].map(instant);
         since < Some(period.to) && closed_at.is_none_or(|at| period.from <= at)
     });
     scanner
-        .send(chunked(disputes, |part: &mut Part| &mut part.disputes))
+        .send_list(disputes, |part| &mut part.disputes)
         .await?;
 
     let first = last_before(context, period.from).await? + 1;
@@ -113,7 +102,7 @@ pub(super) async fn send(scanner: Scanner<Part>, period: Period) -> Result<Part,
     let scan = SubjectScan::new(&context.store, Column::Evidence, ROWS_PER_STEP);
     let tally = scanner.rows(scan, tally, read_evidence).await?;
     // Read to the end: after the clock was set back, later entries can belong to the month.
-    let end = *context.writer.watch_journal().borrow() + 1;
+    let end = context.journal_end() + 1;
     let tally = scanner.journal(first..end, tally, read_entries).await?;
 
     // Retention may have reached the month meanwhile.
@@ -199,17 +188,12 @@ fn is_copy_of_cure(
     subject: SubjectTag,
     cure: &Cure,
 ) -> Result<bool, LedgerError> {
-    let links = context
-        .row::<LocalRow>(subject)?
-        .unwrap_or_default()
-        .case_links;
+    let links = context.local_row(subject)?.case_links;
     for link in links.iter().filter(|it| it.case == cure.case) {
         let Some(other) = SubjectTag::from_slice(&link.other) else {
             continue;
         };
-        let cures = subject_evidence(&context.store, &context.charters.now(), other)?
-            .evidence
-            .cures;
+        let cures = context.evidence_on(other)?.evidence.cures;
         let signed = |it: &Cure| (it.position.member, it.position.time, it.kind);
         if cures.iter().any(|it| {
             signed(it) == signed(cure) && it.case == link.other_case && it.position < cure.position
@@ -240,7 +224,7 @@ fn find_mistakes(
             .evidence_reader(&charters)
             .loan_tags(known.ids.flags[latest])?;
         for tag in tags.into_iter().filter(|tag| *tag != subject) {
-            let evidence = subject_evidence(&context.store, &charters, tag)?;
+            let evidence = context.evidence_on(tag)?;
             let other = mistaken_flags(context, &evidence, period)?;
             if other.get(&key).is_some_and(|it| it.first < first) {
                 continue 'cases;
@@ -325,16 +309,7 @@ fn worst_measure(
 
 impl From<Tally> for v1::MonthTotals {
     fn from(tally: Tally) -> Self {
-        let changes = |counts: Changes| {
-            let changes = counts
-                .into_iter()
-                .map(|((from, to), subjects)| v1::MeasureChange {
-                    from: measure_number(from),
-                    to: measure_number(to),
-                    subjects,
-                });
-            changes.collect()
-        };
+        let changes = |counts: Changes| counts.into_iter().map(measure_change).collect();
         let flags = tally
             .flags
             .into_iter()

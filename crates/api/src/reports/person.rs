@@ -6,9 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::rows::{
     CheckRow, LoanCheckRow, LoanIdentifierRow, LoanRow, PackedLoanRow, StatementRow,
 };
-use interlock_engine::ledger::{
-    Column, LOANS, Ledger as _, LedgerError, Row, evidence_of, loan_key,
-};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError, Row, evidence_of, loan_key};
 use interlock_engine::local::{IdentifierTags, Profile, TagRows};
 use interlock_engine::replica::{
     JournalEntry, JournalEvent, LocalEvent, SubjectEvidence, own_case_number,
@@ -23,15 +21,16 @@ use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
 use tonic::Status;
 
-use super::super::activities::CountedPerson;
-use super::super::borrower::{Borrower, PersonDecision, PersonEvidence, Timing};
-use super::super::review::audit_entry;
-use super::super::{ReadContext, ReportsService, SubjectScan, decode_row};
-use super::history::{flag_histories, member_name};
+use super::history::flag_histories;
 use super::losses::{affects_person, lost_period};
 use super::scan::{Found, ROWS_PER_STEP, Scanner, chunked, source_after_loss};
+use crate::activities::CountedPerson;
+use crate::borrower::{Borrower, PersonDecision, PersonEvidence};
+use crate::platform::{applied_event, local_event};
 use crate::queries::journal_stream::floor;
-use crate::responses::{because, measure_number};
+use crate::responses::{id_type_number, measure_number, saturated};
+use crate::review::audit_entry;
+use crate::{ReadContext, ReportsService, SubjectScan, decode_row};
 
 type Part = v1::ReportPersonResponse;
 
@@ -77,37 +76,29 @@ pub(super) async fn send(scanner: Scanner<Part>, file: PersonFile) -> Result<Par
         }])
         .await?;
     scanner
-        .send(chunked(found.flags, |part: &mut Part| &mut part.flags))
+        .send_list(found.flags, |part| &mut part.flags)
         .await?;
     scanner
-        .send(chunked(found.disputes, |part: &mut Part| {
-            &mut part.disputes
-        }))
+        .send_list(found.disputes, |part| &mut part.disputes)
         .await?;
     scanner
-        .send(chunked(found.follow_ups, |part: &mut Part| {
-            &mut part.follow_ups
-        }))
+        .send_list(found.follow_ups, |part| &mut part.follow_ups)
         .await?;
     scanner
-        .send(chunked(found.activities, |part: &mut Part| {
-            &mut part.activities
-        }))
+        .send_list(found.activities, |part| &mut part.activities)
         .await?;
     scanner
-        .send(chunked(found.checks, |part: &mut Part| &mut part.checks))
+        .send_list(found.checks, |part| &mut part.checks)
         .await?;
 
     let store = &scanner.context.store;
-    let writer = &scanner.context.writer;
-    let loans = SubjectScan::prefixed(store, Column::Retention, LOANS, ROWS_PER_STEP);
+
+    let loans = SubjectScan::loans(store, ROWS_PER_STEP);
     let search = scanner.rows(loans, search, read_loans).await?;
     let rebuilt = search.rebuilt_checks.iter().map(recorded_check).collect();
-    scanner
-        .send(chunked(rebuilt, |part: &mut Part| &mut part.checks))
-        .await?;
+    scanner.send_list(rebuilt, |part| &mut part.checks).await?;
 
-    let end = *writer.watch_journal().borrow() + 1;
+    let end = scanner.context.journal_end() + 1;
     let search = scanner.journal(1..end, search, read_changes).await?;
     let changes_after = floor(&scanner.context).await?.complete_after.map(timestamp);
     let audit = SubjectScan::new(store, Column::Audit, ROWS_PER_STEP);
@@ -156,39 +147,18 @@ fn read_loans(context: &ReadContext, search: &mut Search, rows: &[Row]) -> Found
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
 fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) -> Found<Part> {
-    use v1::{DecisionChange as Change, Scope};
     let mut changes = Vec::new();
     for entry in entries {
-        let (change, scope, why, (subject, from, to, at)) = match &entry.event {
-            JournalEvent::Effective(decided) if !decided.own => (
-                Change::Effective,
-                Scope::Consortium,
-                None,
-                (decided.subject, decided.from, decided.to, decided.at),
-            ),
-            &JournalEvent::Local(LocalEvent::Applied {
-                subject,
-                from,
-                to,
-                at,
-                because,
-            }) => (
-                Change::Applied,
-                Scope::Local,
-                Some(because),
-                (subject, from, to, at),
-            ),
-            &JournalEvent::Local(LocalEvent::Simulated {
-                subject,
-                from,
-                to,
-                at,
-            }) => (
-                Change::Simulated,
-                Scope::Local,
-                None,
-                (subject, from, to, at),
-            ),
+        let (subject, _, event) = match &entry.event {
+            JournalEvent::Effective(decided) if !decided.own => {
+                // The event of a watch would also name the evidence.
+                let (subject, measures, mut event) =
+                    applied_event(decided.subject, [decided.from, decided.to], decided.at);
+                event.set_change(v1::DecisionChange::Effective);
+                event.set_scope(v1::Scope::Consortium);
+                (subject, measures, event)
+            }
+            JournalEvent::Local(local) if let Some(parts) = local_event(local) => parts,
             JournalEvent::Local(LocalEvent::Acted {
                 subject,
                 measure,
@@ -208,19 +178,12 @@ fn read_changes(_: &ReadContext, search: &mut Search, entries: &[JournalEntry]) 
             changes.push(v1::DecisionEvent {
                 number: entry.number,
                 recorded_at: Some(timestamp(entry.recorded_at)),
-                change: change.into(),
-                scope: scope.into(),
-                subject: subject.0.to_vec(),
-                from: measure_number(from),
-                to: measure_number(to),
-                at: Some(timestamp(at)),
-                applied_because: why.map_or_default(because).into(),
                 simulated: entry.simulated,
-                ..Default::default()
+                ..event
             });
         }
     }
-    Ok(chunked(changes, |part: &mut Part| &mut part.changes))
+    Ok(chunked(changes, |part| &mut part.changes))
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "the signature is the scanner's")]
@@ -235,7 +198,7 @@ fn read_actions(
         lost_periods.extend(lost_period(&entry));
         actions.extend(search.action(entry));
     }
-    Ok(chunked(actions, |part: &mut Part| &mut part.actions))
+    Ok(chunked(actions, |part| &mut part.actions))
 }
 
 async fn send_lookups(
@@ -313,7 +276,7 @@ impl Search {
             Some(number) => context.loan(number.clone())?,
             None => Some(context.loan_of_row(&row)),
         };
-        let id_type = id_type.map_or_default(v1::IdType::from).into();
+        let id_type = id_type_number(id_type);
         let running = |loan: &v1::Loan| {
             self.running
                 .as_ref()
@@ -358,12 +321,12 @@ impl ReportsService {
         let profile = self.profile(&borrower)?;
         let all = self.evidence(&profile)?;
         let at = self.now();
-        let person = self.decide(&borrower, &profile, Timing::InForce, at);
+        let person = self.decide(&borrower, &profile, at);
         let (_, decision) = self.result(&person, &all)?;
 
         let count = |kind| {
             let activities = all.values().flat_map(|known| &known.evidence.activities);
-            number(
+            saturated(
                 activities
                     .filter(|it| it.kind == kind && it.position.member != self.me)
                     .count(),
@@ -409,7 +372,7 @@ impl ReportsService {
             let kept = stored.iter().filter(|row| !row.erased).count();
             count += kept.saturating_sub(known.statements.len());
         }
-        Ok(number(count))
+        Ok(saturated(count))
     }
 }
 
@@ -506,7 +469,7 @@ fn follow_ups(context: &ReadContext, all: &PersonEvidence) -> Vec<v1::FollowUp> 
             let issuer = named.get(&position.member);
             v1::FollowUp {
                 subject: subject.0.to_vec(),
-                issuer_name: issuer.map_or_default(|it| member_name(context, *it)),
+                issuer_name: issuer.map_or_default(|it| context.reporter(*it).name),
                 at: Some(timestamp(position.time)),
                 kind: Some(kind),
                 withdrawn_at: withdrawn_at.map(timestamp),
@@ -574,7 +537,7 @@ fn searched(
             .iter()
             .enumerate()
             .map(|(index, it)| v1::SearchedIdentifier {
-                id_type: it.id_type.map_or_default(v1::IdType::from).into(),
+                id_type: id_type_number(it.id_type),
                 tags: it.all.iter().map(|tag| tag.0.to_vec()).collect(),
                 pseudonyms: it
                     .all
@@ -584,8 +547,4 @@ fn searched(
                 by_tag: borrower.by_tag && index < profile.given && it.all.len() == 1,
             });
     identifiers.collect()
-}
-
-fn number(count: usize) -> u32 {
-    u32::try_from(count).unwrap_or(u32::MAX)
 }

@@ -4,22 +4,22 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::PackedLoanRow;
-use interlock_engine::ledger::{Column, LOANS, Row};
+use interlock_engine::ledger::{Column, Row};
 use interlock_engine::replica::{Ending, MILDEST_RESTRICTION, subject_evidence};
 use interlock_engine::results::{LenderResults, LoanOutcome, LoanPerformance, LoanTotal};
 use interlock_node::config::Amount;
 use interlock_record::{SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, timeline};
 use interlock_types::loans::BadLoanCriteria;
-use interlock_wire::{Violations, time, timestamp, v1};
+use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::casework::Summaries;
-use super::super::{ReadContext, SubjectScan, audit_entry, decode_row};
 use super::Period;
 use super::losses::lost_period;
 use super::scan::{Found, ROWS_PER_STEP, Scanner, source_after_loss};
-use crate::responses::measure_number;
+use crate::casework::Summaries;
+use crate::responses::{instant, measure_number};
+use crate::{ReadContext, SubjectScan, audit_entry, decode_row};
 
 type Part = v1::ReportResultsResponse;
 
@@ -78,7 +78,7 @@ pub(super) async fn send(
     let now = context.now();
     let retention = context.charters.now().limits_at(now).retention;
     let mut results = LenderResults::new(&(period.from..period.to), criteria, retention, now);
-    let loans = || SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+    let loans = || SubjectScan::loans(&context.store, ROWS_PER_STEP);
     results = scanner.rows(loans(), results, read_loans).await?;
     let period_shortened = results.exclude_truncated();
     if period_shortened {
@@ -155,7 +155,7 @@ fn read_losses(_: &ReadContext, last_loss: &mut Option<Time>, rows: &[Row]) -> F
         .iter()
         .filter_map(|(key, value)| lost_period(&audit_entry(key, value)));
     *last_loss = losses
-        .filter_map(|it| time(&it.until?).ok())
+        .filter_map(|it| instant(it.until))
         .chain(*last_loss)
         .max();
     Ok(Vec::new())

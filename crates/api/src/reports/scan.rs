@@ -11,12 +11,10 @@ use interlock_wire::v1;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::{Response, Status};
 
-use super::super::{ReadContext, SubjectScan, read_for_stream, shutting_down};
-use super::Parts;
-use super::history::member_name;
-use crate::queries::journal_stream::{MessageSender, stream};
+use crate::queries::journal_stream::{MessageSender, Messages, send_message, stream};
+use crate::{ReadContext, SubjectScan, read_for_stream, shutting_down};
 
 /// The rows or journal entries that one step reads.
 pub(super) const ROWS_PER_STEP: usize = 512;
@@ -60,15 +58,16 @@ pub(super) struct Scanner<M> {
 }
 
 /// Sends the first message, then those of `task`, then the one it returns as the last.
-pub(super) fn start<M, F>(
-    context: ReadContext,
+pub(super) fn respond<M, F>(
+    context: &ReadContext,
     task: impl FnOnce(Scanner<M>) -> F + Send + 'static,
-) -> Parts<M>
+) -> Response<Messages<M>>
 where
     M: Part,
     F: Future<Output = Result<M, Status>> + Send,
 {
-    stream(MAX_QUEUED, async move |sender| {
+    let context = context.clone();
+    Response::new(stream(MAX_QUEUED, async move |sender| {
         let scanner = || Scanner {
             context: context.clone(),
             sender: sender.clone(),
@@ -88,7 +87,7 @@ where
             () = sender.closed() => None,
             () = context.shutdown.cancelled() => Some(shutting_down()),
         }
-    })
+    }))
 }
 
 /// Splits a list into messages.
@@ -106,10 +105,18 @@ pub(super) fn chunked<T, M: Default>(items: Vec<T>, list: fn(&mut M) -> &mut Vec
 impl<M: Part> Scanner<M> {
     pub(super) async fn send(&self, messages: impl IntoIterator<Item = M>) -> Result<(), Status> {
         for message in messages {
-            let sent = self.sender.send(Ok(message)).await;
-            sent.map_err(|_| Status::cancelled("the client has gone"))?;
+            send_message(&self.sender, message).await?;
         }
         Ok(())
+    }
+
+    /// Sends a list in as many messages as it needs.
+    pub(super) async fn send_list<T>(
+        &self,
+        items: Vec<T>,
+        list: fn(&mut M) -> &mut Vec<T>,
+    ) -> Result<(), Status> {
+        self.send(chunked(items, list)).await
     }
 
     /// Repeats `step` on a blocking thread until it returns `None`.
@@ -198,13 +205,13 @@ impl ReadContext {
             .filter_map(|it| it.parse().ok());
         v1::ReportSource {
             member: self.me.to_string(),
-            member_name: member_name(self, self.me),
+            member_name: self.reporter(self.me).name,
             time_zone: zone_name(&self.time_zone, now),
             as_of: freshness.as_of,
             readiness: freshness.readiness,
             data_lost: self.writer.last_report().loss.is_some(),
             simulated: self.settings.mode == Mode::Simulated,
-            members_unheard: unheard.map(|it| member_name(self, it)).collect(),
+            members_unheard: unheard.map(|it| self.reporter(it).name).collect(),
         }
     }
 }

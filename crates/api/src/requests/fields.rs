@@ -1,17 +1,32 @@
 //! Checks the kinds of field that many requests have: texts, ids, times, measures and page sizes.
 
+use std::fmt::Display;
+
 use interlock_node::sentences::AddCoded as _;
 use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in};
 use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
+use tonic::Status;
 
-use super::super::diagnostics::ContainsIdentifier;
+use crate::diagnostics::ContainsIdentifier;
 
 /// How many entries a list has by default, and at most.
 pub(crate) type PageSize = (u32, u32);
 
 /// The most statements that one call asks for.
 const STATEMENTS_ASKED: usize = 1_000;
+
+/// The status for a request with one wrong field.
+pub(crate) fn invalid(field: &str, problem: impl Display) -> Status {
+    let mut violations = Violations::default();
+    violations.add(field, problem);
+    violations.into_status()
+}
+
+/// The value of a field that is checked by itself.
+pub(crate) fn checked<T>(field: &str, value: Result<T, impl Display>) -> Result<T, Status> {
+    value.map_err(|problem| invalid(field, problem))
+}
 
 /// Checks a text of the platform's own, which is stored, or signed and sent to every member.
 pub(crate) fn free_text(

@@ -8,12 +8,13 @@ use interlock_record::{Digest, Flag, IdType, Statement, StatementId, Time};
 use interlock_wire::Violations;
 use interlock_wire::v1::{self, subject::By};
 
-use super::super::diagnostics::InvalidItem;
 use super::fields::{
     event_time, free_text, measure, non_empty, optional_time, reference_format, statement_id,
 };
 use super::{Draft, Validated};
-use crate::borrower::{Resolver, Usage, wipe_identifiers};
+use crate::ReadContext;
+use crate::borrower::{Names, Resolver, Usage, wipe_identifiers};
+use crate::diagnostics::InvalidItem;
 
 /// The most flags of one request.
 pub(super) const MAX_FLAGS: usize = 1_000;
@@ -37,15 +38,34 @@ pub(crate) struct FlagStatements {
 
 /// This node's requirements for flags.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct FlagRules {
+pub(super) struct FlagRules {
     /// The latest `observed_at` that is accepted. Other clocks may be slightly ahead.
     pub latest: Time,
     /// Whether it needs the reference of the notice that the borrower got.
     pub needs_notice: bool,
 }
 
+impl ReadContext {
+    /// Validates a request's flags, and returns them with the resolver of their subjects.
+    pub(crate) async fn read_flags(
+        &self,
+        request: &mut v1::RaiseFlagsRequest,
+        needs_notice: bool,
+    ) -> Validated<(Resolver, FlagStatements)> {
+        let subjects = request.flags.iter().filter_map(|it| it.subject.as_ref());
+        let resolver = self.resolver(Names::default().subjects(subjects)).await?;
+        let skew = self.charters.now().newest().limits.max_clock_skew;
+        let rules = FlagRules {
+            latest: resolver.now.plus(skew),
+            needs_notice,
+        };
+        let statements = flags(&resolver, request, rules)?;
+        Ok((resolver, statements))
+    }
+}
+
 /// The flags of a request.
-pub(crate) fn flags(
+pub(super) fn flags(
     resolver: &Resolver,
     request: &mut v1::RaiseFlagsRequest,
     rules: FlagRules,
@@ -70,7 +90,7 @@ pub(crate) fn flags(
 
     let mut statements = Vec::with_capacity(count);
     let mut malformed = Vec::new();
-    let mut first_error = None;
+
     for (index, draft) in request.flags.iter_mut().enumerate() {
         let field = format!("flags[{index}]");
         let terms = PublishOptions {
@@ -100,17 +120,14 @@ pub(crate) fn flags(
         let flag = flag(resolver, &field, draft, rules, &mut of_flag);
         match of_flag.finish(flag) {
             Ok(flag) => statements.push(drafted(flag)),
-            Err(status) => {
-                malformed.push((index, InvalidItem(status.clone())));
-                first_error.get_or_insert(status);
-            }
+            Err(status) => malformed.push((index, InvalidItem(status))),
         }
     }
 
     if statements.is_empty()
-        && let Some(status) = first_error
+        && let Some((_, InvalidItem(first))) = malformed.first()
     {
-        return Err(status);
+        return Err(first.clone());
     }
     violations.finish(Some(FlagStatements {
         statements,

@@ -1,7 +1,7 @@
 //! Who asks for something and why, for the audit log.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use interlock_engine::local::Actor;
 use interlock_engine::replica::Oversight;
@@ -16,7 +16,9 @@ use tonic::metadata::BinaryMetadataValue;
 use tonic::{Request, Status};
 
 use crate::diagnostics::InvalidPerson;
+use crate::requests::checked;
 use crate::write::AuditEntry;
+use crate::{ReadContext, lock};
 
 /// The method of a call, and where the call came from.
 #[derive(Clone)]
@@ -51,11 +53,7 @@ impl Origin {
 
     /// The caller's token, or else its system user.
     pub(crate) fn account(&self) -> Actor {
-        let name = self
-            .caller
-            .name()
-            .map(str::to_owned)
-            .or_else(|| self.uid.map(user_name));
+        let name = self.token_name().or_else(|| self.uid.map(user_name));
         let account = Actor::account(name.unwrap_or_else(|| "(owner)".to_owned()), self.uid);
         let reasoned = self
             .reason
@@ -165,20 +163,25 @@ pub(crate) fn origin<T: MethodRequest>(
     })
 }
 
+impl ReadContext {
+    /// The origin and the request of the current call.
+    pub(crate) fn accept<T: MethodRequest>(&self, call: Request<T>) -> Result<(Origin, T), Status> {
+        Ok((origin(&call, self.country)?, call.into_inner()))
+    }
+}
+
 fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String, Status> {
-    let mut violations = Violations::default();
     let text = header
         .to_bytes()
         .ok()
         .and_then(|bytes| String::from_utf8(bytes.into()).ok());
-    let text = violations.check(REASON_HEADER, text.ok_or("expected UTF-8 text in Base64"));
-    if let Some(Err((field, error))) = text
-        .as_ref()
-        .map(|why| Actor::new_in(country, "-", why, None))
-    {
+    let text = checked(REASON_HEADER, text.ok_or("expected UTF-8 text in Base64"))?;
+
+    let mut violations = Violations::default();
+    if let Err((field, error)) = Actor::new_in(country, "-", &text, None) {
         violations.add_coded(field, &InvalidPerson { error, note: "" });
     }
-    violations.finish(text)
+    violations.finish(Some(text))
 }
 
 /// Who asks and why; both are required.
@@ -208,6 +211,11 @@ pub(crate) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, 
     if by.is_empty() && why.is_empty() {
         return Ok(origin.account());
     }
+    named(by, why, origin)
+}
+
+/// As [`required`], for a request that has no other field to check.
+pub(crate) fn named(by: &str, why: &str, origin: &Origin) -> Result<Actor, Status> {
     let mut violations = Violations::default();
     let person = required(by, why, origin, &mut violations);
     violations.finish(person)
@@ -221,10 +229,5 @@ fn user_name(uid: u32) -> String {
         Ok(Some(user)) => user.name,
         Ok(None) | Err(_) => format!("uid {uid}"),
     };
-    NAMES
-        .lock()
-        .unwrap_or_else(PoisonError::into_inner)
-        .entry(uid)
-        .or_insert_with(look_up)
-        .clone()
+    lock(&NAMES).entry(uid).or_insert_with(look_up).clone()
 }

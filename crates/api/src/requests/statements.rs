@@ -40,7 +40,7 @@ pub(crate) fn recall(request: &v1::RecallRequest, country: Country) -> Validated
         &request.rule_version,
         &mut violations,
     );
-    let version = (!request.rule_version.is_empty()).then(|| request.rule_version.clone());
+    let version = non_empty(&request.rule_version);
 
     if from == Some(None) && to == Some(None) && reason == Some(None) && version.is_none() {
         violations.add(

@@ -10,7 +10,7 @@ use interlock_wire::v1::subject::By;
 use interlock_wire::{peer, timestamp, v1};
 use prost_types::Timestamp;
 
-use super::flags::MAX_FLAGS;
+use super::flags::{FlagRules, MAX_FLAGS, flags};
 use super::idempotency::digest;
 use super::*;
 use crate::borrower::{MAX_SUBJECTS, Names, Resolver};

@@ -10,6 +10,7 @@ use prost::Message as _;
 
 use crate::borrower::Borrower;
 use crate::diagnostics::{NotCounted, not_achieved};
+use crate::responses::saturated;
 use crate::review::actions::decision_on;
 use crate::{ReadContext, customers, loans};
 
@@ -24,10 +25,7 @@ impl ReadContext {
         let effect = effect?;
         let mut summary = self.effect(&effect, measures_hidden);
         if !measures_hidden && !effect.person.is_empty() {
-            let borrower = Borrower {
-                identifiers: effect.person,
-                ..Borrower::default()
-            };
+            let borrower = Borrower::with(effect.person);
             let decision = decision_on(
                 self,
                 borrower,
@@ -75,7 +73,7 @@ fn warnings(all: &[EffectWarning], groups: u32) -> Vec<v1::EffectWarning> {
         let warning = v1::EffectWarning {
             why: String::new(),
             why_diagnostic: diagnostic(&equal[0], groups),
-            count: u32::try_from(equal.len()).unwrap_or(u32::MAX),
+            count: saturated(equal.len()),
         };
         warning.add_to(&mut warnings);
     }

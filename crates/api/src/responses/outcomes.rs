@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
-use interlock_engine::ledger::{Changes, Column, LedgerError, row};
+use interlock_engine::ledger::{Changes, Column, Ledger, LedgerError, row};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
 use interlock_node::sentences;
-use interlock_record::{Flag, Measure, Span, Statement, SubjectTag, Time};
+use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_wire::{Diagnose as _, timestamp, v1};
 use tonic::Status;
 
 use super::measure_number;
 use crate::diagnostics::{NotCounted, not_achieved};
-use crate::read::cached::{Cached, Source, cache_miss};
+use crate::read::cached::{Source, cache_miss};
 use crate::requests::Draft;
 use crate::{ReadContext, decode_row};
 
@@ -25,7 +25,7 @@ pub(crate) async fn draft_outcomes(
     last_commit: Arc<Changes>,
 ) -> Result<Vec<v1::StatementOutcome>, Status> {
     let published = published.clone();
-    let outcomes = context.read_memory_first(drafts.len(), move |context, source| {
+    let outcomes = context.read_memory_first(drafts.len(), move |context, ledger, source| {
         let charters = context.charters.now();
         let now = context.now();
         let outcomes = drafts
@@ -42,8 +42,8 @@ pub(crate) async fn draft_outcomes(
 
                 let mut changed = None;
                 for tag in tags {
-                    let next = decision_after(context, &last_commit, tag, source)?
-                        .map(|it| of_row(Some(&it)));
+                    let next =
+                        decision_after(ledger, &last_commit, tag)?.map(|it| of_row(Some(&it)));
                     changed = changed
                         .into_iter()
                         .chain(next)
@@ -67,15 +67,13 @@ pub(crate) async fn draft_outcomes(
 }
 
 fn decision_after(
-    context: &ReadContext,
+    ledger: &dyn Ledger,
     last_commit: &Changes,
     tag: SubjectTag,
-    source: Source,
 ) -> Result<Option<DecisionRow>, LedgerError> {
-    match (last_commit.get(Column::Decisions, &tag.0), source) {
-        (Some(bytes), _) => bytes.map(decode_row).transpose(),
-        (None, Source::Memory) => row(&Cached(&context.store), &tag.0),
-        (None, Source::Disk) => context.row(tag),
+    match last_commit.get(Column::Decisions, &tag.0) {
+        Some(bytes) => bytes.map(decode_row).transpose(),
+        None => row(ledger, &tag.0),
     }
 }
 
@@ -225,11 +223,14 @@ fn outcome_of(
     }
 
     if let Statement::Flag(flag) = statement {
-        let is_over = is_over(flag, charters, published.time);
+        let at = published.time;
+        let policy = charters.policies().at(at);
+        let is_over = flag.expires_at.is_some_and(|end| end <= at)
+            || policy.outlived(flag.reason, flag.observed_at, at);
         let supports = if is_over {
             Measure::None
         } else {
-            supported(flag, charters, published.time)
+            policy.supported(flag.reason, flag.id_type, flag.applied_measure)
         };
         told.supports = measure_number(supports);
         if is_over && outcome == StatementOutcome::InEffect {
@@ -239,34 +240,13 @@ fn outcome_of(
         if may_count && supports == Measure::None {
             let why = if is_over {
                 NotCounted::Expired
+            } else if flag.applied_measure == Measure::None && policy.skin_in_game {
+                NotCounted::NoAppliedMeasure
             } else {
-                in_vain(flag, charters, published.time)
+                NotCounted::NoWeight
             };
             told.diagnostics.push(why.diagnostic());
         }
     }
     told
-}
-
-/// Whether a flag has expired, or outlived the policy's `max_life`, when it is raised.
-fn is_over(flag: &Flag, charters: &Charters, at: Time) -> bool {
-    flag.expires_at.is_some_and(|end| end <= at)
-        || charters
-            .policies()
-            .at(at)
-            .outlived(flag.reason, flag.observed_at, at)
-}
-
-fn supported(flag: &Flag, charters: &Charters, at: Time) -> Measure {
-    let policy = charters.policies().at(at);
-    policy.supported(flag.reason, flag.id_type, flag.applied_measure)
-}
-
-/// Why a flag that counts supports nothing.
-fn in_vain(flag: &Flag, charters: &Charters, at: Time) -> NotCounted {
-    if flag.applied_measure == Measure::None && charters.policies().at(at).skin_in_game {
-        NotCounted::NoAppliedMeasure
-    } else {
-        NotCounted::NoWeight
-    }
 }

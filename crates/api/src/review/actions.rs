@@ -9,11 +9,10 @@ use prost::Message;
 use prost_types::Timestamp;
 use tonic::{Request as Call, Response, Status};
 
-use super::super::borrower::{Borrower, Names, Resolver};
-use super::super::write::Submission;
-use super::super::{ReadContext, Reply, ReviewService, WriteContext, read_store};
-use crate::requests;
+use crate::borrower::{Borrower, Names, Resolver};
 use crate::requests::person;
+use crate::write::Submission;
+use crate::{ReadContext, Reply, ReviewService, WriteContext, read_store, requests};
 
 /// The fields that the request of every manual action has.
 pub(crate) struct Common<'a> {
@@ -58,8 +57,7 @@ action_requests! {
 impl ReviewService {
     /// Performs a manual action, once for each idempotency key.
     pub(super) async fn act(&self, call: Call<impl ActionRequest>) -> Reply<v1::ActResponse> {
-        let origin = person::origin(&call, self.country)?;
-        let mut request = call.into_inner();
+        let (origin, mut request) = self.accept(call)?;
         let mut violations = Violations::default();
         let (resolver, read) = read_action(self, &mut request, &mut violations).await?;
         let Common { by, why, key, .. } = request.common();
@@ -91,9 +89,11 @@ impl ReadContext {
         mut borrower: Borrower,
     ) -> Result<Borrower, Status> {
         if let (&ManualAction::Lift(kind), false) = (act, borrower.by_tag) {
-            let this = self.clone();
             let named = borrower.clone();
-            let covered = read_store(move || Ok(this.profile(&named)?.also_covered(kind))).await?;
+            let covered = read_store(self, move |this| {
+                Ok(this.profile(&named)?.also_covered(kind))
+            })
+            .await?;
             borrower.identifiers.extend(
                 covered
                     .into_iter()
@@ -143,8 +143,7 @@ pub(crate) async fn decision_on(
     borrower: Borrower,
     at: Time,
 ) -> Result<v1::SubjectDecision, Status> {
-    let context = context.clone();
-    read_store(move || context.result_for(&borrower, at)).await
+    read_store(context, move |context| context.result_for(&borrower, at)).await
 }
 
 impl WriteContext {
@@ -225,11 +224,6 @@ fn seen(
 }
 
 fn required_time(field: &str, at: Option<&Timestamp>, violations: &mut Violations) -> Option<Time> {
-    match at {
-        None => {
-            violations.add(field, "required, but not given");
-            None
-        }
-        Some(at) => violations.check(field, time(at)),
-    }
+    let at = violations.check(field, at.ok_or("required, but not given"))?;
+    violations.check(field, time(at))
 }

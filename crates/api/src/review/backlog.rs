@@ -4,8 +4,8 @@ use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
 use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, timer_of_key};
 use interlock_record::Time;
 
-use super::super::{ReadContext, decode_row};
 use super::queue::document_queued_earlier;
+use crate::{ReadContext, decode_row};
 
 /// Only this many disputes are checked for being copies or moot, because that reads their records.
 const MAX_DISPUTES_CHECKED: usize = 1_000;

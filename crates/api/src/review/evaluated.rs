@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use interlock_engine::ledger::rows::{DisputeRow, HeadRow, StoredRow as _};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, is_divided, row};
@@ -15,8 +15,8 @@ use interlock_record::{Digest, Span, StatementId, SubjectTag, Time};
 use interlock_store::Store;
 use interlock_wire::v1;
 
-use crate::ReadContext;
 use crate::queries::disputes::{listed_dispute, seconds_left};
+use crate::{ReadContext, lock};
 
 /// How long evaluations are kept. Time alone can make a dispute moot, when its flags expire.
 const KEPT_FOR: Span = Span::from_secs(3_600);
@@ -78,7 +78,7 @@ impl ReadContext {
         let now = self.now();
         let ids = [charters.newest().id(), charters.at(now).id()];
 
-        let mut cache = self.dispute_cache();
+        let mut cache = lock(&self.disputes.0);
         let is_usable = |(known, at): ([Digest; 2], Time)| {
             known == ids && now.since(at).max(at.since(now)) < KEPT_FOR
         };
@@ -88,16 +88,11 @@ impl ReadContext {
         }
     }
 
-    fn dispute_cache(&self) -> MutexGuard<'_, Cache> {
-        let cache = self.disputes.0.lock();
-        cache.unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Evaluates an open dispute, unless an earlier evaluation still holds. Blocks.
     pub(super) fn evaluate_dispute(&self, row: DisputeRow) -> Result<Arc<Evaluation>, LedgerError> {
         self.expire_evaluations();
         let key = row.encode();
-        let known = self.dispute_cache().evaluations.get(&key).cloned();
+        let known = lock(&self.disputes.0).evaluations.get(&key).cloned();
         if let Some(known) = known
             && known.is_current(&self.store)?
         {
@@ -128,7 +123,7 @@ impl ReadContext {
             inputs: ledger.inputs.take(),
         });
 
-        let mut cache = self.dispute_cache();
+        let mut cache = lock(&self.disputes.0);
         if cache.evaluations.len() < MAX_KEPT {
             cache.evaluations.insert(key, evaluation.clone());
         }

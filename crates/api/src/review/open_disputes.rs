@@ -1,6 +1,6 @@
 //! Lists open disputes.
 
-use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
+use interlock_engine::ledger::rows::DisputeRow;
 use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
 use interlock_engine::replica::{counter_disputes, subject_of};
 use interlock_record::{Reason, StatementId, Time};
@@ -8,9 +8,9 @@ use interlock_rules::timeline::Disputes;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::approvals::add_pending_answers;
-use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{ANY_PAGE, filtered_page, page};
+use crate::approvals::add_pending_answers;
+use crate::{ReadContext, ReviewService, decode_row, read_store};
 
 /// The key at which the disputes that other members must answer begin.
 const OF_OTHERS: &[u8] = &[DisputeOf::Others as u8];
@@ -67,8 +67,10 @@ impl ReviewService {
     ) -> Result<v1::ListDisputesResponse, Status> {
         let (limit, from) = page(request.limit, &request.page, ANY_PAGE)?;
         let filter = Filter::read(request)?;
-        let this = self.clone();
-        read_store(move || this.dispute_page(&filter, limit, &from, this.now())).await
+        read_store(self, move |this| {
+            this.dispute_page(&filter, limit, &from, this.now())
+        })
+        .await
     }
 
     fn dispute_page(
@@ -143,11 +145,7 @@ impl ReadContext {
         };
         let wanted = covering(&id.0);
 
-        let mut rows = self
-            .row::<LocalRow>(subject)?
-            .unwrap_or_default()
-            .disputes
-            .into_iter();
+        let mut rows = self.local_row(subject)?.disputes.into_iter();
         let is_wanted = |row: &DisputeRow| {
             row.flag == id.0 || (wanted.is_some() && covering(&row.flag) == wanted)
         };

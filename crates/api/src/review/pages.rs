@@ -6,9 +6,9 @@ use interlock_record::{Measure, SubjectTag, hex, unhex};
 use interlock_wire::{Violations, v1};
 use tonic::Status;
 
-use super::super::decode_row;
 use crate::requests::{PageSize, page_limit};
-use crate::responses;
+use crate::responses::saturated;
+use crate::{decode_row, responses};
 
 /// A page of the queue: each item comes with its flags.
 pub(super) const QUEUE_PAGE: PageSize = (50, 100);
@@ -97,7 +97,7 @@ pub(super) fn weightiest(
 ) -> (Vec<v1::FlagAccount>, u32) {
     flags.retain(|flag| flag.points > 0 && flag.supports >= responses::measure_number(measure));
     flags.sort_by_key(|flag| std::cmp::Reverse(flag.points));
-    let count = u32::try_from(flags.len()).unwrap_or(u32::MAX);
+    let count = saturated(flags.len());
     flags.truncate(MAX_ITEM_FLAGS);
     (flags, count)
 }

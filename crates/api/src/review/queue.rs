@@ -1,9 +1,7 @@
 //! Lists the review queue.
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, QueueRow, ScopeRow, measure};
-use interlock_engine::ledger::{
-    Column, KEYS_END, Ledger as _, LedgerError, timer_key, timer_of_key,
-};
+use interlock_engine::ledger::{Column, KEYS_END, LedgerError, row, timer_key, timer_of_key};
 use interlock_engine::replica::subject_evidence;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, explain};
@@ -11,12 +9,10 @@ use interlock_store::Store;
 use interlock_wire::{Violations, timestamp, v1};
 use tonic::Status;
 
-use super::super::approvals::PendingReviews;
-use super::super::borrower::{Borrower, Timing};
-use super::super::{ReadContext, ReviewService, decode_row, read_store};
 use super::pages::{QUEUE_PAGE, filtered_page, page, weightiest};
-use crate::requests;
-use crate::responses;
+use crate::approvals::PendingReviews;
+use crate::borrower::Borrower;
+use crate::{ReadContext, ReviewService, decode_row, read_store, requests, responses};
 
 impl ReviewService {
     pub(super) async fn queue(
@@ -30,10 +26,9 @@ impl ReviewService {
             .and_then(|it| requests::measure("measure", it, &mut violations));
         violations.finish(Some(()))?;
 
-        let this = self.clone();
         let customers_only = request.customers_only;
         let answered_only = request.answered_only;
-        read_store(move || {
+        read_store(self, move |this| {
             let at = this.now();
             let reviews = PendingReviews::read(&this, at)?;
             let select = |key: &[u8], value: &[u8]| {
@@ -90,7 +85,7 @@ impl ReadContext {
         subject: SubjectTag,
         at: Time,
     ) -> Result<Option<v1::QueueItem>, LedgerError> {
-        let local = self.row::<LocalRow>(subject)?.unwrap_or_default();
+        let local = self.local_row(subject)?;
         let Some((since, measure)) = queued(&self.store, subject, &local)? else {
             return Ok(None);
         };
@@ -107,9 +102,8 @@ fn queued(
     let Some(since) = local.queued.and_then(Time::from_micros) else {
         return Ok(None);
     };
-    let row = store.get(Column::Queue, &timer_key(since, subject))?;
-    row.map(|row| Ok((since, measure(decode_row::<QueueRow>(&row)?.measure))))
-        .transpose()
+    let stored = row::<QueueRow>(store, &timer_key(since, subject))?;
+    Ok(stored.map(|it| (since, measure(it.measure))))
 }
 
 /// Another document of the same customer that is ahead of this one in the queue, for the same
@@ -132,7 +126,7 @@ pub(super) fn document_queued_earlier(
     };
 
     for tag in tags.into_iter().filter(|tag| *tag != subject) {
-        let other = context.row::<LocalRow>(tag)?.unwrap_or_default();
+        let other = context.local_row(tag)?;
         if queued(&context.store, tag, &other)?
             .is_some_and(|(at, it)| it == measure && (at, tag) < (since, subject))
         {
@@ -147,7 +141,7 @@ fn is_listed_earlier(
     subject: SubjectTag,
     at: Time,
 ) -> Result<bool, LedgerError> {
-    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
+    let local = context.local_row(subject)?;
     let Some(other) = document_queued_earlier(context, subject, &local)? else {
         return Ok(false);
     };
@@ -165,7 +159,7 @@ fn queue_item(
     let charters = context.charters.now();
     let known = subject_evidence(&context.store, &charters, subject)?;
     let decided = context.row::<DecisionRow>(subject)?.unwrap_or_default();
-    let local = context.row::<LocalRow>(subject)?.unwrap_or_default();
+    let local = context.local_row(subject)?;
     let scope: ScopeRow = decided.own.or(decided.consortium).unwrap_or_default();
 
     let view = context.own_view();
@@ -189,7 +183,7 @@ fn queue_item(
     let mut waits = local.stranger_waits || local.customers.is_empty();
     for borrower in &people {
         let profile = context.profile(borrower)?;
-        let person = context.decide(borrower, &profile, Timing::InForce, at);
+        let person = context.decide(borrower, &profile, at);
         waits |= person.waiting().any(|tag| tag.rows.tag == subject);
         apply = apply.max(person.apply());
         customers.extend(

@@ -101,7 +101,7 @@ impl Submission {
             limit,
         } = self;
         match write {
-            Write::Statements { .. } | Write::Loans(_) => node.context.handles.check_can_sign()?,
+            Write::Statements { .. } | Write::Loans(_) => node.context.check_can_sign()?,
             // People must be able to act while the disk is nearly full.
             Write::Action { .. }
             | Write::ReleaseBrake
@@ -243,14 +243,13 @@ impl WriteContext {
         &self,
         UnfinishedEffectCount { request, job }: UnfinishedEffectCount,
     ) -> WriteRequest {
-        let node = self.clone();
         let deadline = Instant::now() + MAX_COUNTING;
         let mut batches = 0;
         let mut may_continue = move || {
             batches += 1;
             batches < MIN_BATCHES || Instant::now() < deadline
         };
-        let count = read_store(move || {
+        let count = read_store(self, move |node| {
             node.store
                 .with_snapshot(|ledger| job(ledger, node.now(), &mut may_continue))
         });

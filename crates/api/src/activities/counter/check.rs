@@ -4,7 +4,7 @@
 
 use interlock_engine::ledger::rows::{ActRow, CounterWrite, CounterWriteItem};
 use interlock_engine::local::Profile;
-use interlock_engine::replica::{Published, Write, is_replaying};
+use interlock_engine::replica::is_replaying;
 use interlock_node::checks::new_row;
 use interlock_node::counter::plan::CaseIds;
 use interlock_node::counter::{counted_row, unavailable};
@@ -23,7 +23,7 @@ use crate::requests::person::Origin;
 
 impl CounterSharing<'_> {
     /// Answers a check, and stores its result.
-    pub(super) async fn answer(
+    pub(crate) async fn answer(
         &self,
         origin: &Origin,
         application: Application,
@@ -283,9 +283,7 @@ impl CounterSharing<'_> {
             closes: true,
             ..CounterWrite::default()
         };
-        node.commit::<Published>(origin, Write::Counter(write))
-            .await
-            .map(drop)
+        self.commit(origin, write, None, None).await.map(drop)
     }
 
     /// Sends the check to the counter. Returns its reply, and the answer taken out of that reply.
@@ -302,7 +300,10 @@ impl CounterSharing<'_> {
             .sandbox
             .disturb_counter(application.applicant.borrower.tags())?;
         if origin.is_always_audited() && !application.is_drawdown() {
-            self.audit_check(origin, subject).await?;
+            // The counter is about to record the application.
+            let write =
+                entries::only_audited("ACTIVITY", subject, "check at the counter".to_owned());
+            Box::pin(self.commit(origin, write, None, None)).await?;
         }
 
         let (person, shared) = self.select_identifiers(profile, subject);
@@ -327,13 +328,6 @@ impl CounterSharing<'_> {
             .filter(|it| it.counts.is_some() && it.attributes.is_some())
             .ok_or_else(|| unavailable("the counter has answered without counts"))?;
         Ok((reply, Answer { exempt, ..answer }))
-    }
-
-    /// Writes the audit entry for an application that the counter is about to record.
-    async fn audit_check(&self, origin: &Origin, subject: SubjectTag) -> Result<(), Status> {
-        let write = entries::only_audited("ACTIVITY", subject, "check at the counter".to_owned());
-        Box::pin(self.node.commit::<Published>(origin, Write::Counter(write))).await?;
-        Ok(())
     }
 
     /// The applicant under pseudonyms, and the indexes of the shared identifiers that the request names.
@@ -377,9 +371,7 @@ impl CounterSharing<'_> {
         Box::pin(self.send_earlier_writes(origin, application.number(), &draft.ids)).await?;
 
         check.application = Some(draft);
-        counter
-            .call(&node.counter_context, Operation::Check(check))
-            .await
+        self.call(Operation::Check(check)).await
     }
 }
 

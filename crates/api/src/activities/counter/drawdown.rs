@@ -39,9 +39,11 @@ impl CounterSharing<'_> {
 
         // The counter lacks the loan. If it was reported, it may still be in the outbox, or be recorded
         // under another of its documents: wait for the outbox, and ask again with those documents.
-        let node = self.node.clone();
         let loan = number.to_owned();
-        let reported = read_store(move || reported_borrower(&node, &loan, &tags)).await?;
+        let reported = read_store(self.node, move |node| {
+            reported_borrower(&node, &loan, &tags)
+        })
+        .await?;
         if !reported.is_empty() {
             let sent = self.counter.await_queued(context).await;
             drawdown.loan_ids = self.loan_ids(number, &personal_tags(&reported));
@@ -76,9 +78,11 @@ impl CounterSharing<'_> {
 
     /// Refuses a loan that a report has ended, unless another call has recorded it again since.
     async fn check_not_ended(&self, number: &str, ids: &[Vec<u8>]) -> Result<(), Status> {
-        let store = self.node.store.clone();
         let key = loan_key(number);
-        let stored = read_store(move || row::<PackedLoanRow>(&store, &key)).await?;
+        let stored = read_store(&self.node.store, move |store| {
+            row::<PackedLoanRow>(&store, &key)
+        })
+        .await?;
         let Some(PackedLoanRow(loan)) = stored.filter(|it| it.0.has_ended()) else {
             return Ok(());
         };
@@ -95,11 +99,7 @@ impl CounterSharing<'_> {
     /// Returns `None` if the counter has no such running loan.
     async fn try_drawdown(&self, drawdown: &Drawdown) -> Result<Option<CallResponse>, Status> {
         let operation = Operation::Drawdown(drawdown.clone());
-        match self
-            .counter
-            .call(&self.node.counter_context, operation)
-            .await
-        {
+        match self.call(operation).await {
             Err(error) if error.code() == Code::NotFound => Ok(None),
             answered => answered.map(Some),
         }

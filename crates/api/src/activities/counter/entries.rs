@@ -5,15 +5,11 @@
 use std::collections::BTreeSet;
 
 use interlock_engine::ledger::rows::{CounterWrite, CounterWriteItem, ImportRow, QueuedWrite};
-use interlock_engine::ledger::{Column, Ledger as _};
+use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
 use interlock_engine::local::Mode;
-use interlock_engine::replica::{
-    IdempotencyKey, activities_of_case, deferred_items, subject_evidence,
-};
+use interlock_engine::replica::{IdempotencyKey, activities_of_case, deferred_items};
 use interlock_node::counter::plan::{CaseIds, Planner};
-use interlock_node::counter::{
-    Counter, SIMULATED, UnsealedEntry, decode_update, unavailable, undo_of,
-};
+use interlock_node::counter::{SIMULATED, UnsealedEntry, decode_update, unavailable, undo_of};
 use interlock_record::{ActivityKind, Outcome, Statement, SubjectTag};
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::update::Action;
@@ -24,6 +20,7 @@ use tokio::time::{Instant, timeout};
 use tonic::Status;
 
 use super::erased::feed_copies;
+use crate::queries::disputes::ground_number;
 use crate::{ReadContext, WriteContext, read_store};
 
 /// A write that only adds an audit entry, for a call that goes to the counter directly.
@@ -85,16 +82,14 @@ impl WriteContext {
             write.items = planner.close(&case, &found, withdraw.cause);
             return Ok(Some(write));
         }
-        let (action, detail) = self
-            .choose_action(counter, &entry, statement, &mut write)
-            .await?;
+        let (action, detail) = self.choose_action(&entry, statement, &mut write).await?;
         let mut item = planner.change(&entry, action, &detail);
 
         // An erasure also withdraws the same activity from this member's feeds, which needs a signature.
         if matches!(statement, Statement::Erase(_)) {
-            let node = self.clone();
             let key = counter.key.clone();
-            item.feed_copies = read_store(move || feed_copies(&node, &key, &entry)).await?;
+            item.feed_copies =
+                read_store(self, move |node| feed_copies(&node, &key, &entry)).await?;
         }
         if !item.feed_copies.is_empty() {
             self.check_can_sign()?;
@@ -108,14 +103,11 @@ impl WriteContext {
     /// For a resolution, it also notes the dispute's ground and deadline in `write`, and for an erasure its ground.
     async fn choose_action(
         &self,
-        counter: &Counter,
         entry: &Entry,
         statement: &Statement,
         write: &mut CounterWrite,
     ) -> Result<(Action, String), Status> {
-        let is_answered = self
-            .has_answer_from_feeds(counter, entry, statement)
-            .await?;
+        let is_answered = self.has_answer_from_feeds(entry, statement).await?;
         let is_loan = entry.kind() == v1::ActivityKind::Granted;
 
         match statement {
@@ -142,7 +134,7 @@ impl WriteContext {
                 ))
             }
             Statement::Dispute(dispute) if entry.dispute.is_none() && entry.closed_at.is_none() => {
-                let ground = dispute.ground.map_or(0, |it| it.number().into());
+                let ground = ground_number(dispute.ground);
                 Ok((Action::Dispute(ground), "at the counter".to_owned()))
             }
             _ => Err(refusal(
@@ -156,7 +148,6 @@ impl WriteContext {
     /// disputes, so a caller may resolve both, although resolving the one in the feeds settles the entry too.
     async fn has_answer_from_feeds(
         &self,
-        counter: &Counter,
         entry: &Entry,
         statement: &Statement,
     ) -> Result<bool, Status> {
@@ -171,13 +162,12 @@ impl WriteContext {
         {
             return Ok(false);
         }
-        let Some(owned) = counter.key.open(self.me, entry) else {
+        let Some(owned) = self.unseal(entry) else {
             return Ok(false);
         };
 
-        let node = self.clone();
-        read_store(move || {
-            let known = subject_evidence(&node.store, &node.charters.now(), owned.subject)?;
+        read_store(self, move |node| {
+            let known = node.evidence_on(owned.subject)?;
             let case = (owned.subject, owned.case_ref.as_str());
             Ok(!activities_of_case(&known, node.me, case).is_empty())
         })
@@ -220,12 +210,7 @@ fn find_entry(
 /// Completes an item in the queue of open disputes from the stored copy of its entry.
 pub(crate) fn describe_entry(node: &ReadContext, encoded: &[u8], listed: &mut v1::OpenDispute) {
     let entry = Entry::decode(encoded).unwrap_or_default();
-    let owned = node
-        .counter_context
-        .configured
-        .as_ref()
-        .and_then(|it| it.key.open(node.me, &entry));
-    listed.case_ref = owned.map_or_default(|it| it.case_ref);
+    listed.case_ref = node.unseal(&entry).map_or_default(|it| it.case_ref);
     listed.shared_id_type = if entry.is_link() { entry.id_type } else { 0 };
     listed.activity_kind = entry.kind;
     listed.activity_at = Some(timestamp(time(entry.observed_at)));
@@ -241,20 +226,36 @@ pub(crate) fn describe_entry(node: &ReadContext, encoded: &[u8], listed: &mut v1
     listed.ground = dispute.ground;
 }
 
-/// This member's entries whose ids begin with `prefix`. Empty while the counter is unavailable.
-pub(crate) async fn entries_with(node: &ReadContext, prefix: Vec<u8>) -> Vec<UnsealedEntry> {
-    let Ok(Some(counter)) = node.counter() else {
-        return Vec::new();
+impl ReadContext {
+    /// The subject and the number in one of this member's entries.
+    pub(crate) fn unseal(&self, entry: &Entry) -> Option<UnsealedEntry> {
+        let counter = self.counter_context.configured.as_ref()?;
+        counter.key.open(self.me, entry)
+    }
+}
+
+/// This member's entries whose ids begin with `prefix`.
+pub(crate) async fn entries_with(
+    node: &ReadContext,
+    prefix: Vec<u8>,
+) -> Result<Vec<Entry>, Status> {
+    let Some(counter) = node.counter()? else {
+        return Ok(Vec::new());
     };
+
     let listed = counter
         .list(&node.counter_context, Of::Prefix(prefix), Vec::new(), 1)
-        .await
-        .unwrap_or_default();
-    listed
-        .entries
-        .iter()
-        .filter_map(|it| counter.key.open(node.me, it))
-        .collect()
+        .await?;
+    Ok(listed.entries)
+}
+
+/// Every tag of the borrower of this member's loan. Blocks.
+pub(crate) fn tags_of_loan(
+    node: &ReadContext,
+    number: &str,
+) -> Result<Vec<SubjectTag>, LedgerError> {
+    let identifiers = node.loan_identifiers(number)?;
+    Ok(identifiers.into_iter().flat_map(|it| it.all).collect())
 }
 
 /// Sets each loan's `running` from its entry at the counter. While the counter is unavailable, the loans
@@ -267,22 +268,16 @@ pub(crate) async fn ask_if_running(
         return Ok(());
     };
 
-    let reader = node.clone();
     let key = counter.key.clone();
-    let ids = move |number: String| {
-        let borrower = reader
-            .evidence_reader(&reader.charters.now())
-            .loan(&number)?
-            .map(|it| it.identifiers());
-        Ok(key.ids(
-            reader.me,
-            ActivityKind::Granted,
-            &number,
-            borrower.into_iter().flatten().flat_map(|it| it.all),
-        ))
-    };
     let numbers: Vec<_> = loans.iter().map(|it| it.loan.clone()).collect();
-    let ids: Vec<Vec<_>> = read_store(move || numbers.into_iter().map(ids).collect()).await?;
+    let ids: Vec<Vec<_>> = read_store(node, move |node| {
+        let ids = |number: &String| {
+            let tags = tags_of_loan(&node, number)?.into_iter();
+            Ok(key.ids(node.me, ActivityKind::Granted, number, tags))
+        };
+        numbers.iter().map(ids).collect()
+    })
+    .await?;
 
     if let Ok(Ok(mut entries)) = timeout(
         counter.config.timeout(),
@@ -299,8 +294,7 @@ pub(crate) async fn ask_if_running(
 }
 
 pub(super) async fn undo_at_counter(node: &ReadContext, import: ImportRow) -> Result<Undo, Status> {
-    let store = node.store.clone();
-    read_store(move || undo_of(&import, &store)).await
+    read_store(&node.store, move |store| undo_of(&import, &store)).await
 }
 
 /// How many entries the undo of an import removes, and whether all were counted by the deadline.
@@ -328,7 +322,7 @@ pub(crate) async fn undone_entries(
     let mut deferred = BTreeSet::new();
     let mut next = import.can_undo().then(Vec::new);
     while next.is_some() {
-        let (mut cases, following) = deferred_cases(node, counter, import.id, next).await?;
+        let (mut cases, following) = deferred_cases(node, import.id, next).await?;
         cases.retain(|it| deferred.insert(it.ids[0].clone()));
         count += removed(
             counter
@@ -352,7 +346,7 @@ pub(crate) async fn undone_entries(
         let cases: Vec<_> = page
             .entries
             .iter()
-            .filter_map(|it| case_of(node, counter, it))
+            .filter_map(|it| case_of(node, it))
             .collect();
         let planner = counter
             .planner_with(&node.counter_context, &cases, page.entries)
@@ -369,12 +363,13 @@ pub(crate) async fn undone_entries(
 /// page begins.
 async fn deferred_cases(
     node: &ReadContext,
-    counter: &Counter,
     import: u64,
     mut from: Option<Vec<u8>>,
 ) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
-    let store = node.store.clone();
-    let (items, next) = read_store(move || Ok((deferred_items(&store, &mut from)?, from))).await?;
+    let (items, next) = read_store(&node.store, move |store| {
+        Ok((deferred_items(&store, &mut from)?, from))
+    })
+    .await?;
 
     let mut cases = Vec::new();
     for item in items {
@@ -390,14 +385,14 @@ async fn deferred_cases(
                 sealed: draft.sealed,
                 ..Entry::default()
             };
-            cases.extend(case_of(node, counter, &entry));
+            cases.extend(case_of(node, &entry));
         }
     }
     Ok((cases, next))
 }
 
-fn case_of(node: &ReadContext, counter: &Counter, entry: &Entry) -> Option<CaseIds> {
-    let number = counter.key.open(node.me, entry)?.case_ref;
+fn case_of(node: &ReadContext, entry: &Entry) -> Option<CaseIds> {
+    let number = node.unseal(entry)?.case_ref;
     Some(CaseIds {
         number,
         ids: vec![entry.id.clone()],

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::{CounterWriteItem, ErasedLoan};
-use interlock_engine::replica::{NoEffect, activities_of_case, subject_evidence};
+use interlock_engine::replica::{NoEffect, activities_of_case};
 use interlock_node::counter::{CounterKey, NamedLoan, UnsealedEntry};
 use interlock_node::sentences::sentence_and_code;
 use interlock_record::{Activity, ActivityKind, Statement, SubjectTag};
@@ -29,14 +29,16 @@ impl CounterSharing<'_> {
         let named: Vec<_> = loans.iter().flatten().cloned().collect();
         self.node.bar_erased_loans(named).await?;
 
-        let store = self.node.store.clone();
-        let is_erased = move |loan: Option<NamedLoan>| -> Result<bool, LedgerError> {
-            let Some((number, tags)) = loan else {
-                return Ok(false);
+        read_store(&self.node.store, move |store| {
+            let is_erased = |loan: Option<NamedLoan>| {
+                let Some((number, tags)) = loan else {
+                    return Ok(false);
+                };
+                Ok(ErasedLoan::barred_since(&store, &number, tags.into_iter())?.is_some())
             };
-            Ok(ErasedLoan::barred_since(&store, &number, tags.into_iter())?.is_some())
-        };
-        read_store(move || loans.into_iter().map(is_erased).collect()).await
+            loans.into_iter().map(is_erased).collect()
+        })
+        .await
     }
 
     /// For each activity, an item without effect to write in its place, if it was erased or a dispute in
@@ -55,9 +57,8 @@ impl CounterSharing<'_> {
         }
         let erased = self.are_erased(loans).await?;
 
-        let node = self.node.clone();
         let key = self.counter.key.clone();
-        read_store(move || {
+        read_store(self.node, move |node| {
             let charters = node.charters.now();
             let mut items = Vec::new();
             for ((activity, tags), is_erased) in named.into_iter().zip(erased) {
@@ -75,12 +76,12 @@ impl CounterSharing<'_> {
                         .disproved_copy(&activity, tags)?;
                     copy.map(|id| id.0.to_vec())
                 };
-                let repeat = CounterWriteItem {
+                items.push(id.map(|id| CounterWriteItem {
+                    id,
                     is_repeat: true,
                     is_erased,
                     ..Default::default()
-                };
-                items.push(id.map(|id| CounterWriteItem { id, ..repeat }));
+                }));
             }
             Ok(items)
         })
@@ -101,14 +102,13 @@ pub(super) fn feed_copies(
         return Ok(Vec::new());
     };
 
-    let charters = node.charters.now();
     let mut borrower = Borrower::of_tag(subject);
     add_loan_identifiers(node, &mut borrower, &case_ref)?;
     let tags: BTreeSet<_> = node.expand(borrower)?.tags().collect();
 
     let mut copies = Vec::new();
     for tag in tags {
-        let known = subject_evidence(&node.store, &charters, tag)?;
+        let known = node.evidence_on(tag)?;
         if case_ref.is_empty() {
             // Without a number, the entry's id was derived from the id of its statement.
             let ids = known.statements.iter().map(|it| it.id);

@@ -18,34 +18,33 @@ use interlock_engine::local::{Actor, Mode};
 use interlock_engine::replica::{
     ActivityChange, IdempotencyKey, OBSERVED_WHEN_SIGNED, Published, Repeated, Write,
 };
-use interlock_node_transport::system::clock::random;
+use interlock_node::counter::plan::CaseIds;
+use interlock_node::counter::{Counter, UnsealedEntry, sender_of};
 use interlock_record::{
     Activity, ActivityKind, Statement, SubjectTag, Time, WithdrawCause, hex, unhex,
 };
 use interlock_rules::charter::day_of;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
-use interlock_wire::counter::{self, Entry, time};
-use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
+use interlock_wire::counter::{self, CallResponse, Entry, time};
+use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
 use self::entries::undo_at_counter;
-pub(crate) use self::entries::{ask_if_running, describe_entry, entries_with, undone_entries};
+pub(crate) use self::entries::{
+    ask_if_running, describe_entry, entries_with, tags_of_loan, undone_entries,
+};
 pub(crate) use self::person::{CountedPerson, counted_disputes, opened_disputes};
-use interlock_node::counter::plan::CaseIds;
-use interlock_node::counter::{Counter, UnsealedEntry, sender_of};
-
-use super::check::Application;
-use super::feeds::WithoutCounter;
-use super::in_effect;
 use super::own::OwnCase;
-use super::sharing::{ActivityDispute, Sharing};
+use super::{ActivityDispute, in_effect};
 use crate::borrower::Borrower;
-use crate::requests::Draft;
+use crate::queries::disputes::ground_number;
 use crate::requests::person::Origin;
+use crate::requests::{Draft, checked};
+use crate::responses::tag_subject;
 use crate::write::Submission;
-use crate::{Reply, WriteContext, no_randomness, read_store};
+use crate::{ReadContext, Reply, WriteContext, random_bytes, read_store};
 
 /// How many of the counter's pages make one page of `ListActivity`.
 const PAGES_LISTED: usize = 16;
@@ -56,34 +55,21 @@ pub(super) struct CounterSharing<'a> {
     pub counter: &'a Counter,
 }
 
-#[tonic::async_trait]
-impl Sharing for CounterSharing<'_> {
-    async fn check(
-        &self,
-        origin: &Origin,
-        application: Application,
-    ) -> Result<v1::CheckApplicationResponse, Status> {
-        self.answer(origin, application).await
-    }
-
-    async fn record(
+impl CounterSharing<'_> {
+    pub(super) async fn record(
         &self,
         origin: &Origin,
         request: Option<IdempotencyKey>,
         drafts: Vec<Draft>,
     ) -> Reply<v1::PublishResponse> {
         let Self { node, counter } = self;
-        if node.charters.now().is_trustee_feed(node.feed) {
-            return Err(refusal(
-                ErrorReason::NotEntitled,
-                "a trustee can only close activity and resolve disputes",
-            ));
-        }
+        refuse_trustee(node)?;
 
-        let store = self.node.store.clone();
         let import = origin.account().import;
-        let import =
-            read_store(move || import.map_or(Ok(None), |id| ImportRow::find(&store, id))).await?;
+        let import = read_store(&self.node.store, move |store| {
+            import.map_or(Ok(None), |id| ImportRow::find(&store, id))
+        })
+        .await?;
         let sender = import.as_ref().map_or(0, sender_of);
 
         let token = hex(&token(request.as_ref())?);
@@ -127,17 +113,12 @@ impl Sharing for CounterSharing<'_> {
             act: "ACTIVITY".to_owned(),
             ..CounterWrite::default()
         };
-        let (published, _) = node
-            .commit::<Published>(
-                origin,
-                Submission::new(Write::Counter(write), None, request),
-            )
-            .await?;
+        let published = self.commit(origin, write, None, request).await?;
         node.publish_response(drafts, published, std::sync::Arc::default())
             .await
     }
 
-    async fn close(
+    pub(super) async fn close(
         &self,
         origin: &Origin,
         mut request: Option<IdempotencyKey>,
@@ -152,8 +133,9 @@ impl Sharing for CounterSharing<'_> {
 
         // Close what is still in the feeds first. A retry has already done that.
         let is_retry = self.node.is_retry(request.as_ref());
-        let public = WithoutCounter(self.node)
-            .close(
+        let public = self
+            .node
+            .close_in_feeds(
                 origin,
                 None,
                 if is_retry { Vec::new() } else { cases },
@@ -192,13 +174,7 @@ impl Sharing for CounterSharing<'_> {
             closes: true,
             ..CounterWrite::default()
         };
-        let (done, _) = self
-            .node
-            .commit::<Published>(
-                origin,
-                Submission::new(Write::Counter(write), None, request),
-            )
-            .await?;
+        let done = self.commit(origin, write, None, request).await?;
         Ok(v1::CloseActivityResponse {
             closed: in_effect(&done),
             unknown: if done.repeated == Repeated::Yes {
@@ -209,7 +185,7 @@ impl Sharing for CounterSharing<'_> {
         })
     }
 
-    async fn dispute(
+    pub(super) async fn dispute(
         &self,
         origin: &Origin,
         request: Option<IdempotencyKey>,
@@ -221,12 +197,7 @@ impl Sharing for CounterSharing<'_> {
 
         // The audit entry is written before the dispute is sent. Call the counter once before that, so
         // that an outage fails the request without leaving an entry.
-        counter
-            .call(
-                &node.counter_context,
-                Operation::Get(counter::Ids::default()),
-            )
-            .await?;
+        self.call(Operation::Get(counter::Ids::default())).await?;
         counter.flush_briefly(&node.counter_context).await;
 
         let token = token(request.as_ref())?;
@@ -237,25 +208,20 @@ impl Sharing for CounterSharing<'_> {
             "of applications and loans"
         };
         let write = entries::only_audited("DISPUTE", subject, format!("{detail}, at the counter"));
-        node.commit::<Published>(
-            origin,
-            Submission::new(Write::Counter(write), Some(person.clone()), request),
-        )
-        .await?;
+        self.commit(origin, write, Some(person.clone()), request)
+            .await?;
 
         let operation = Operation::Dispute(counter::Dispute {
             person: Some(counter.key.person(&dispute.borrower.identifiers)),
             kind: dispute.kind.map_or_default(v1::ActivityKind::from).into(),
-            ground: dispute.ground.map_or(0, |it| it.number().into()),
+            ground: ground_number(dispute.ground),
             shared: dispute.shared.clone(),
             token: token.to_vec(),
         });
-        let answer = counter.call(&node.counter_context, operation).await?;
+        let answer = self.call(operation).await?;
 
         // Also dispute what is still in the feeds.
-        let public = WithoutCounter(node)
-            .dispute(origin, None, dispute, person)
-            .await?;
+        let public = node.dispute_in_feeds(origin, None, dispute, person).await?;
 
         let deadline = answer
             .disputes
@@ -276,7 +242,7 @@ impl Sharing for CounterSharing<'_> {
         })
     }
 
-    async fn preview(
+    pub(super) async fn preview(
         &self,
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
@@ -333,8 +299,9 @@ impl Sharing for CounterSharing<'_> {
             Some(import) => Some(undo_at_counter(self.node, import).await?),
             None => None,
         };
-        let public = WithoutCounter(self.node)
-            .preview(changes.clone(), undo)
+        let public = self
+            .node
+            .preview_in_feeds(changes.clone(), undo)
             .await?
             .previews;
 
@@ -364,15 +331,13 @@ impl Sharing for CounterSharing<'_> {
         })
     }
 
-    async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
+    pub(super) async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
         let Self { node, counter } = self;
-        let mut violations = Violations::default();
         let from = unhex(page_token).filter(|it| [0, 33].contains(&it.len()));
-        let from = violations.check(
+        let from = checked(
             "page_token",
             from.ok_or("expected a token from the previous page"),
-        );
-        let from = violations.finish(from)?;
+        )?;
         if node.settings.mode == Mode::Simulated {
             return Ok(v1::ListActivityResponse::default());
         }
@@ -392,15 +357,10 @@ impl Sharing for CounterSharing<'_> {
             .iter()
             .filter(|it| !it.is_link())
             .filter_map(|entry| {
-                let UnsealedEntry { subject, case_ref } = counter
-                    .key
-                    .open(node.me, entry)
-                    .filter(|it| !it.case_ref.is_empty())?;
-                let subject = Some(v1::Subject {
-                    by: Some(v1::subject::By::Tag(subject.0.to_vec())),
-                });
+                let UnsealedEntry { subject, case_ref } =
+                    node.unseal(entry).filter(|it| !it.case_ref.is_empty())?;
                 Some(v1::ActivityCase {
-                    subject,
+                    subject: Some(tag_subject(subject)),
                     kind: entry.kind,
                     case_ref,
                     borrower: None,
@@ -411,30 +371,49 @@ impl Sharing for CounterSharing<'_> {
             next_page_token: hex(&page.next),
         })
     }
-}
 
-impl CounterSharing<'_> {
+    /// Makes one call to the counter.
+    async fn call(&self, operation: Operation) -> Result<CallResponse, Status> {
+        let context = &self.node.counter_context;
+        self.counter.call(context, operation).await
+    }
+
+    /// Commits a write, once for each idempotency key.
+    async fn commit(
+        &self,
+        origin: &Origin,
+        write: CounterWrite,
+        person: Option<Actor>,
+        key: Option<IdempotencyKey>,
+    ) -> Result<Published, Status> {
+        let submission = Submission::new(Write::Counter(write), person, key);
+        Ok(self.node.commit(origin, submission).await?.0)
+    }
+
     /// For each case, the ids that its entries may have under all of the borrower's tags.
     async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
-        let node = self.node.clone();
         let key = self.counter.key.clone();
-        let ids = move |OwnCase {
-                            borrower,
-                            kind,
-                            case_ref,
-                        }| {
-            let borrower = node.expand(borrower)?;
-            let kinds = ActivityKind::ALL
-                .iter()
-                .filter(|it| kind.is_none_or(|kind| kind == **it));
-            let ids = kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags()));
-            let ids = ids.collect();
-            Ok(CaseIds {
-                number: case_ref,
-                ids,
-            })
-        };
-        read_store(move || cases.into_iter().map(ids).collect()).await
+        read_store(self.node, move |node| {
+            let ids = |OwnCase {
+                           borrower,
+                           kind,
+                           case_ref,
+                       }| {
+                let borrower = node.expand(borrower)?;
+                let kinds = ActivityKind::ALL
+                    .iter()
+                    .filter(|it| kind.is_none_or(|kind| kind == **it));
+                let ids =
+                    kinds.flat_map(|kind| key.ids(node.me, *kind, &case_ref, borrower.tags()));
+                let ids = ids.collect();
+                Ok(CaseIds {
+                    number: case_ref,
+                    ids,
+                })
+            };
+            cases.into_iter().map(ids).collect()
+        })
+        .await
     }
 }
 
@@ -455,6 +434,14 @@ impl UnnumberedLoans {
         *count += u32::from(loan.case_ref.is_none());
         format!("\0granted/{when}/{count}")
     }
+}
+
+fn refuse_trustee(node: &ReadContext) -> Result<(), Status> {
+    if node.charters.now().is_trustee_feed(node.feed) {
+        let why = "a trustee can only close activity and resolve disputes";
+        return Err(refusal(ErrorReason::NotEntitled, why));
+    }
+    Ok(())
 }
 
 /// Describes the existing entry that a change names, and whether the undo `undone` would keep it.
@@ -482,6 +469,6 @@ fn token(request: Option<&IdempotencyKey>) -> Result<[u8; 16], Status> {
         Some(key) => Ok(*Sha256::digest(key)
             .first_chunk()
             .expect("a digest has 32 bytes")),
-        None => random().map_err(|error| no_randomness(&error)),
+        None => random_bytes(),
     }
 }

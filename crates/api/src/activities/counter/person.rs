@@ -17,6 +17,7 @@ use prost_types::Timestamp;
 use tonic::Status;
 
 use crate::borrower::Borrower;
+use crate::responses::instant;
 use crate::{ReadContext, read_store};
 
 /// How many pages of this member's disputes are read.
@@ -59,11 +60,10 @@ impl ReinstatedLoan {
 
 impl ReadContext {
     pub(crate) async fn counted_person(&self, borrower: &Borrower) -> CountedPerson {
-        let node = self.clone();
         let borrower = borrower.clone();
         let mut checks = Vec::new();
         let read = async {
-            let stored = read_store(move || {
+            let stored = read_store(self, move |node| {
                 let mut borrower = node.expand(borrower)?;
                 IdentifierTags::retain_personal(&mut borrower.identifiers);
                 let tags: Vec<_> = borrower.tags().collect();
@@ -173,12 +173,7 @@ fn received_disputes(
         .dispute_results()
         .filter(|it| it.member != node.me.as_str());
     received.filter_map(move |dispute| {
-        let UnsealedEntry { subject, case_ref } = node
-            .counter_context
-            .configured
-            .as_ref()?
-            .key
-            .open(node.me, entry)?;
+        let UnsealedEntry { subject, case_ref } = node.unseal(entry)?;
         Some(v1::DisputeHistory {
             subject: subject.0.to_vec(),
             own: true,
@@ -220,7 +215,7 @@ fn own_view_of(
     let mut running = Vec::new();
     let mut reinstated = Vec::new();
     for entry in entries.iter().filter(|it| !it.is_link()) {
-        let Some(UnsealedEntry { subject, case_ref }) = counter.key.open(node.me, entry) else {
+        let Some(UnsealedEntry { subject, case_ref }) = node.unseal(entry) else {
             continue;
         };
         disputes.extend(received_disputes(node, entry, at));
@@ -371,7 +366,7 @@ impl CountedPerson {
 }
 
 fn checked_at(check: &v1::LastCheck) -> Option<Time> {
-    interlock_wire::time(check.at.as_ref()?).ok()
+    instant(check.at)
 }
 
 fn history(

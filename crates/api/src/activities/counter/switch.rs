@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, index_key};
-use interlock_engine::replica::{FeedActivity, Input, record_at};
+use interlock_engine::replica::{FeedActivity, Input};
 use interlock_node::counter::plan::encoded;
 use interlock_node::counter::{Counter, erased_at, unavailable};
 use interlock_record::{ActivityKind, Statement, Withdraw, WithdrawCause};
@@ -12,13 +12,16 @@ use interlock_rules::limits::activity_kept;
 use interlock_store::Store;
 use interlock_wire::counter::Entry;
 use interlock_wire::counter::update::Action;
-use interlock_wire::{ErrorReason, Violations, refusal, v1};
+use interlock_wire::v1;
 use tonic::Status;
 
+use super::refuse_trustee;
 use crate::activities::feeds::NEEDS_COUNTER;
 use crate::activities::list::STATEMENTS_PER_PAGE;
-use crate::requests::Draft;
+use crate::queries::records::verified_record;
 use crate::requests::person::Origin;
+use crate::requests::{Draft, checked};
+use crate::responses::saturated;
 use crate::write::AuditedChange;
 use crate::{ReadContext, WriteContext, read_store};
 
@@ -35,17 +38,10 @@ impl WriteContext {
         origin: &Origin,
         page_token: &str,
     ) -> Result<v1::MoveActivityResponse, Status> {
-        let mut violations = Violations::default();
         let from = position(page_token).ok_or("expected a token from the previous page");
-        let from = violations.check("page_token", from);
-        let from = violations.finish(from)?;
+        let from = checked("page_token", from)?;
 
-        if self.charters.now().is_trustee_feed(self.feed) {
-            return Err(refusal(
-                ErrorReason::NotEntitled,
-                "a trustee can only close activity and resolve disputes",
-            ));
-        }
+        refuse_trustee(self)?;
         let counter = self.counter()?.ok_or_else(|| unavailable(NEEDS_COUNTER))?;
         // The node needs the tombstones of all deleted entries, or it would record an erased one again.
         if !self.reconcile(counter).await? {
@@ -54,8 +50,8 @@ impl WriteContext {
             ));
         }
 
-        let node = self.clone();
-        let (activities, mut page) = read_store(move || feed_activities(&node, from)).await?;
+        let (activities, mut page) =
+            read_store(self, move |node| feed_activities(&node, from)).await?;
         Box::pin(self.move_page(origin, counter, activities, &mut page)).await?;
 
         if page.next_page_token.is_empty() && self.counter_context.awaits_activity_move() {
@@ -84,8 +80,7 @@ impl WriteContext {
         let found: BTreeMap<_, _> = found.iter().map(|it| (&it.id, it)).collect();
         let tombstones = counter.held(&self.counter_context, &ids).await?.tombstones;
         let deleted: BTreeSet<_> = tombstones.into_iter().map(|it| it.id).collect();
-        let node = self.clone();
-        let erased = read_store(move || erased_among(&node.store, ids)).await?;
+        let erased = read_store(self, move |node| erased_among(&node.store, ids)).await?;
 
         let mut moved = Vec::new();
         let mut withdrawals = Vec::new();
@@ -186,11 +181,10 @@ fn feed_activities(
                 page.next_page_token = format!("{number}/{sequence}/0");
                 return Ok((found, page));
             }
-            let Some(row) = record_at(&node.store, feed, sequence)? else {
+            let Some(record) = verified_record(&node.store, feed, sequence)? else {
                 break;
             };
 
-            let record = row.verified()?;
             for (index, named) in reader.activities_in(&record)? {
                 if index < done {
                     continue;
@@ -210,7 +204,7 @@ fn feed_activities(
             let missing = node
                 .store
                 .prefix(Column::Holes, &index_key(feed, sequence))?;
-            page.lost += u32::try_from(missing.len()).unwrap_or(u32::MAX);
+            page.lost += saturated(missing.len());
             read += u64::from(record.header().statements).max(1);
             done = 0;
         }

@@ -128,7 +128,7 @@ fn arrears_of_tag(
         let number = context.own_case(known, index)?;
         if !number.is_empty()
             && !own_loans.contains_key(&number)
-            && let Some(loan) = context.evidence_reader(&charters).loan(&number)?
+            && let Some(loan) = context.stored_loan(&number)?
         {
             own_loans.insert(number.clone(), loan.row);
         }

@@ -4,7 +4,8 @@ use interlock_i18n::{Message, msg};
 use interlock_record::{Span, StatementId, Time};
 use interlock_wire::v1;
 
-use super::{Notice, identifier, instant, reason};
+use super::{Notice, identifier, reason};
+use crate::responses::instant;
 
 /// How many digits of a flag's id tell it apart from a borrower's other flags.
 const REFERENCE_DIGITS: usize = 8;

@@ -7,7 +7,7 @@ use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_i18n::{Language, msg};
 use interlock_node::sentences;
 use interlock_record::{Statement, Time};
-use interlock_wire::{Diagnose as _, timestamp, v1};
+use interlock_wire::{Diagnose as _, v1};
 
 use super::arrears::reported_arrears;
 use super::text;
@@ -18,6 +18,7 @@ use crate::borrower::{Borrower, PersonEvidence};
 use crate::diagnostics::PartialFailure;
 use crate::platform::borrower_part::with_disputed_flag;
 use crate::queries::disputes::ground_number;
+use crate::responses::stored_time;
 
 impl ReadContext {
     /// What the borrower may be told at `at`.
@@ -114,7 +115,7 @@ fn add_pending_disputes(
             {
                 let state = v1::BorrowerDispute {
                     since: context.audit_entry(row.id)?.at,
-                    deadline: Time::from_micros(row.due_at).map(timestamp),
+                    deadline: stored_time(row.due_at),
                     ground: ground_number(dispute.ground),
                     ..Default::default()
                 };

@@ -14,6 +14,8 @@ use interlock_wire::v1;
 use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
+use crate::responses::instant;
+
 /// The language of a request; Chinese if it names none.
 pub(super) fn language(code: &str) -> Result<Language, UnknownLanguage> {
     if code.is_empty() {
@@ -362,10 +364,6 @@ impl Notice<'_> {
             None => msg!(notice_protection, until, reporters),
         }
     }
-}
-
-fn instant(at: Option<Timestamp>) -> Option<Time> {
-    interlock_wire::time(&at?).ok()
 }
 
 fn measure(measure: v1::Measure) -> Message {

@@ -2,11 +2,12 @@
 //! the audit log links the two.
 
 use interlock_engine::ledger::LedgerError;
-use interlock_record::{Span, Time, hex};
-use interlock_wire::{time, v1};
+use interlock_record::{Span, hex};
+use interlock_wire::v1;
 use prost_types::Timestamp;
 
-use crate::ReadContext;
+use crate::responses::instant;
+use crate::{ReadContext, last_early};
 
 /// How far a statement's audit entry can be from its record's time.
 const MAX_DISTANCE: Span = Span::from_secs(60);
@@ -21,16 +22,19 @@ pub(super) fn received_at(
     if dispute.flag.is_empty() {
         return Ok(None);
     }
-    let Some(opened) = dispute.since.and_then(|at| time(&at).ok()) else {
+    let Some(opened) = instant(dispute.since) else {
         return Ok(None);
     };
 
     let head = context.audit_head()?.number;
-    let first = first_entry_from(context, opened.minus(MAX_DISTANCE), head)?;
+    // Entries are numbered in the order of their times.
+    let start = Some(opened.minus(MAX_DISTANCE));
+    let is_early = |number| Ok(instant(context.audit_entry(number)?.at) < start);
+    let first = last_early(0, head, is_early)? + 1;
     let flag = hex(&dispute.flag);
     for number in (first..=head).take(MAX_READ) {
         let entry = context.audit_entry(number)?;
-        if time_of(&entry) > Some(opened.plus(MAX_DISTANCE)) {
+        if instant(entry.at) > Some(opened.plus(MAX_DISTANCE)) {
             break;
         }
         if entry.act == "DISPUTE" && entry.approval != 0 && entry.detail.contains(&flag) {
@@ -38,23 +42,4 @@ pub(super) fn received_at(
         }
     }
     Ok(None)
-}
-
-/// A binary search, since entries are numbered in the order of their times.
-fn first_entry_from(context: &ReadContext, start: Time, head: u64) -> Result<u64, LedgerError> {
-    let mut low = 1;
-    let mut high = head + 1;
-    while low < high {
-        let middle = low.midpoint(high);
-        if time_of(&context.audit_entry(middle)?) < Some(start) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    Ok(low)
-}
-
-fn time_of(entry: &v1::AuditEntry) -> Option<Time> {
-    time(&entry.at?).ok()
 }

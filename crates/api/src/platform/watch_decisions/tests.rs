@@ -16,7 +16,6 @@ use tokio_util::sync::CancellationToken;
 use super::super::super::tests::StoppedNode;
 use super::*;
 use crate::ReadState;
-use crate::queries::journal_stream::send_journal_pages;
 
 /// The read context of a node that has decided about so many subjects.
 fn context(directory: &Path, subjects: usize) -> ReadContext {
@@ -138,7 +137,7 @@ async fn only_a_requested_warning_precedes_pending_events() {
         let (sender, mut messages) = mpsc::channel(MAX_WAITING);
         // A stopped node ends the stream once it is idle.
         let range = JournalRange::after(0, EntryFilter::Changes);
-        send_journal_pages(&context, range, &sender, events, heartbeat).await;
+        _ = send_journal_while(&context, range, &sender, events, heartbeat, |_| true).await;
         let sent: Vec<String> = std::iter::from_fn(|| messages.try_recv().ok()?.ok()).collect();
         assert_eq!(sent, expected, "{early_warnings} {told} {before} {after}");
     }

@@ -7,11 +7,12 @@ use interlock_engine::ledger::{LedgerError, Row};
 use interlock_node::protection::are_too_many_unreported;
 use interlock_record::{Span, Time};
 use interlock_types::loans::LoanStatus;
-use interlock_wire::{time, timestamp, v1};
+use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
 use crate::queries::absent::ReportSchedule;
 use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader};
+use crate::responses::instant;
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
 
@@ -102,7 +103,7 @@ impl BookCounts {
     fn add_absent(&mut self, absence: &v1::LoanAbsence) {
         self.absent += 1;
         if !absence.unconfirmed {
-            let deadline = absence.deadline.and_then(|at| time(&at).ok());
+            let deadline = instant(absence.deadline);
             self.first_deadline = self.first_deadline.into_iter().chain(deadline).min();
         }
     }

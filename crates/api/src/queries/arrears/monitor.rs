@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use interlock_engine::ledger::{Column, LOANS};
+use interlock_engine::ledger::Column;
 use interlock_record::{Span, Time};
 use interlock_wire::{timestamp, v1};
 use tokio::sync::{Mutex, OwnedMutexGuard, watch};
@@ -31,6 +31,7 @@ const MIN_KEEP: Duration = Duration::from_secs(3_600);
 const MAX_KEEP: Duration = Duration::from_hours(12);
 
 /// The state that all scans of a node share.
+#[derive(Default)]
 pub struct ArrearsMonitor {
     /// The setting `loans.report_interval`.
     pub(crate) report_interval: Option<Span>,
@@ -78,10 +79,7 @@ impl ArrearsMonitor {
     pub fn new(report_interval: Option<Span>) -> Self {
         Self {
             report_interval,
-            running: Arc::default(),
-            last: watch::Sender::default(),
-            is_outdated: AtomicBool::new(false),
-            exposure: watch::Sender::default(),
+            ..Self::default()
         }
     }
 
@@ -179,7 +177,7 @@ impl ArrearsMonitor {
     async fn scan_store(&self, context: &ReadContext) -> Result<v1::ReportingStatus, Status> {
         let mut status = scan_arrears(context).await?;
 
-        let loans = SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP);
+        let loans = SubjectScan::loans(&context.store, ROWS_PER_STEP);
         let reader = context.clone();
         let interval = self.report_interval;
         let schedule = read_for_stream(move || ReportSchedule::read(&reader, interval)).await?;

@@ -11,14 +11,14 @@ use interlock_wire::{timestamp, v1};
 
 use super::ExposureReader;
 use super::elsewhere::Elsewhere;
-use crate::borrower::{Borrower, PersonEvidence, TagDecision, Timing, name_borrower};
+use crate::borrower::{Borrower, PersonEvidence, TagDecision, name_borrower};
 use crate::responses::measure_number;
 
 /// A borrower who is in trouble at another lender.
 pub(crate) struct BorrowerAtRisk {
     /// A row without the fields about the loan.
     pub(super) row: v1::ExposedLoan,
-    pub(super) worst_measure: Measure,
+
     /// The preferred identifier, and every other one about which the row says something.
     pub(super) subjects: Vec<SubjectTag>,
     /// Whether the borrower passes the filter for news, even with an old loan.
@@ -81,7 +81,7 @@ impl ExposureReader<'_> {
     ) -> Result<Option<BorrowerAtRisk>, LedgerError> {
         let context = self.context;
         let profile = context.profile(borrower)?;
-        let person = context.decide(borrower, &profile, Timing::InForce, self.now);
+        let person = context.decide(borrower, &profile, self.now);
         let applied = person.tags.iter().map(TagDecision::applied).max();
         let measures = self.measures(
             &profile.tags.iter(),
@@ -139,7 +139,6 @@ impl ExposureReader<'_> {
         };
         Ok(Some(BorrowerAtRisk {
             row,
-            worst_measure,
             subjects: subjects.collect(),
             is_news: self.is_news(&profile, evidence, measures, &elsewhere),
             disputed_loans: self.disputed_loans(borrower)?,

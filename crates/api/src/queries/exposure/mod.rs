@@ -18,13 +18,13 @@ use interlock_node::config::Amount;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_types::loans::LoanStatus;
-use interlock_wire::{timestamp, v1};
+use interlock_wire::v1;
 
 use self::borrower::BorrowerAtRisk;
 use self::cache::BorrowerCache;
 use crate::ReadContext;
 use crate::borrower::Borrower;
-use crate::responses::OwnView;
+use crate::responses::{OwnView, stored_time};
 
 /// Selects among the loans at risk.
 #[derive(Debug, Clone, Copy, Default)]
@@ -37,7 +37,7 @@ pub(crate) struct ExposureFilter {
 /// A loan at risk.
 pub(crate) struct LoanAtRisk {
     pub row: v1::ExposedLoan,
-    pub worst_measure: Measure,
+
     /// The borrower's preferred identifier, and every other one about which the row says something.
     pub subjects: Vec<SubjectTag>,
 }
@@ -90,10 +90,7 @@ impl<'a> ExposureReader<'a> {
         if !identifiers.iter().any(IdentifierTags::is_document) {
             return Ok(None);
         }
-        let borrower = Borrower {
-            identifiers,
-            ..Borrower::default()
-        };
+        let borrower = Borrower::with(identifiers);
         let tags: Vec<_> = borrower.tags().collect();
         if let Some(at_risk) = assessed.get(&tags) {
             return self.assess_loan(loan, &tags, at_risk.as_ref());
@@ -141,13 +138,13 @@ impl<'a> ExposureReader<'a> {
             days_overdue: state.days_overdue,
             overdue_amount: amount(state.overdue_amount).unwrap_or_default(),
             balance: amount(state.balance).unwrap_or_default(),
-            as_of: Time::from_micros(state.as_of).map(timestamp),
+            as_of: stored_time(state.as_of),
             on_time: state.is_caught_up(),
             ..borrower.row.clone()
         };
         Ok(Some(LoanAtRisk {
             row,
-            worst_measure: borrower.worst_measure,
+
             subjects: borrower.subjects.clone(),
         }))
     }

@@ -5,8 +5,8 @@ mod totals;
 
 use std::sync::Arc;
 
+use interlock_engine::ledger::LedgerError;
 use interlock_engine::ledger::rows::PackedLoanRow;
-use interlock_engine::ledger::{Column, LOANS, LedgerError};
 use interlock_node::access::Caller;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_types::loans::LoanStatus;
@@ -16,8 +16,7 @@ use tonic::Status;
 use self::totals::{DistinctTags, Total, Totals};
 use super::scan::{ROWS_PER_STEP, Scanner};
 use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader, LoanAtRisk};
-use crate::requests;
-use crate::{ArrearsMonitor, ReadContext, SubjectScan, decode_row, read_for_stream};
+use crate::{ArrearsMonitor, ReadContext, SubjectScan, decode_row, read_for_stream, requests};
 
 /// The scan pauses while this many look-ups wait for their log, so that it leaves room for checks.
 const MAX_UNLOGGED: u64 = 20_000;
@@ -85,7 +84,7 @@ impl ExposureExport {
         let started_at = context.now();
         let mut logged = DistinctTags::default();
         let mut scan = BookScan {
-            loans: SubjectScan::prefixed(&context.store, Column::Retention, LOANS, ROWS_PER_STEP),
+            loans: SubjectScan::loans(&context.store, ROWS_PER_STEP),
             borrowers: AssessedBorrowers::default(),
             totals: Totals {
                 mild: self.filter.include_mild.then(Total::default),
@@ -210,7 +209,7 @@ impl BookScan {
             totals.mild.get_or_insert_default().add(borrower, balance);
         } else {
             totals.listed.add(borrower, balance);
-            let of_measure = totals.measures.entry(found.worst_measure).or_default();
+            let of_measure = totals.measures.entry(found.row.worst_measure).or_default();
             of_measure.add(borrower, balance);
             if found.row.on_time {
                 totals.on_time.add(borrower, balance);

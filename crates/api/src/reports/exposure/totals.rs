@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_node::config::Amount;
-use interlock_record::{Measure, SubjectTag};
+use interlock_record::SubjectTag;
 use interlock_wire::v1;
-
-use crate::responses::measure_number;
 
 /// Up to this number, borrowers are counted exactly.
 const MAX_EXACT: usize = 100_000;
@@ -17,7 +15,8 @@ pub(super) struct Totals {
     pub book: Total,
     pub listed: Total,
     pub on_time: Total,
-    pub measures: BTreeMap<Measure, Total>,
+    /// By the API's number of the borrower's worst measure.
+    pub measures: BTreeMap<i32, Total>,
     pub written_off_book: Total,
     pub written_off: Total,
     pub without_document: Total,
@@ -47,7 +46,7 @@ impl Totals {
     pub(super) fn finish(&self) -> v1::ExposureTotals {
         let measures = self.measures.iter().rev();
         let measures = measures.map(|(measure, total)| v1::MeasureExposure {
-            measure: measure_number(*measure),
+            measure: *measure,
             total: Some(total.finish()),
         });
         v1::ExposureTotals {

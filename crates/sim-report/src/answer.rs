@@ -9,7 +9,7 @@ use crate::assumptions::{main_assumptions, percent};
 use crate::figure::number;
 use crate::samples::LOCKED_ELSEWHERE;
 use crate::story::span;
-use crate::tables::{comparison, details, most_severe, sensitivity};
+use crate::tables::{comparison, further, most_severe};
 use crate::{Outcome, net};
 
 /// The report on these outcomes of one scenario, with only its main assumptions.
@@ -20,8 +20,7 @@ pub fn answer(outcomes: &[Outcome]) -> Report {
     let mut report = headline(outcomes);
     report.answer.extend(outcomes.iter().map(result));
     report.details.push(comparison(outcomes));
-    report.details.extend(sensitivity(outcomes));
-    report.details.push(details(outcomes));
+    report.details.extend(further(outcomes));
     report.assumptions = main_assumptions(outcomes);
     report
 }
@@ -60,6 +59,14 @@ pub fn headline(outcomes: &[Outcome]) -> Report {
 
 pub(crate) fn joined(parts: impl IntoIterator<Item = Message>, separator: Message) -> Message {
     Message::list(parts, separator).unwrap_or_else(|| Message::verbatim(""))
+}
+
+/// These sentences, or those of them that are not `None`.
+pub(crate) fn sentences(parts: impl IntoIterator<Item: Into<Option<Message>>>) -> Message {
+    joined(
+        parts.into_iter().filter_map(Into::into),
+        msg!(sim_between_sentences),
+    )
 }
 
 fn people(outcome: &Outcome, column: &str) -> Message {
@@ -128,7 +135,7 @@ fn introduction(outcome: &Outcome) -> Message {
     let about = (!scenario.compared.is_empty() && !scenario.about.is_empty())
         .then(|| msg!(sim_about, about = scenario.about));
 
-    let parts = [
+    sentences([
         Some(setting),
         about,
         Some(events),
@@ -137,13 +144,12 @@ fn introduction(outcome: &Outcome) -> Message {
         attempts,
         dependent,
         averaged,
-    ];
-    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
+    ])
 }
 
-fn result(outcome: &Outcome) -> Message {
+pub(crate) fn result(outcome: &Outcome) -> Message {
     let scenario = &outcome.scenario;
-    let reach = outcome.scenario.reach();
+    let reach = scenario.reach();
     let policy = outcome.name();
     let watch = msg!(measure, measure = scenario.watch);
 
@@ -174,13 +180,12 @@ fn result(outcome: &Outcome) -> Message {
     };
 
     let unfair = misses_activity(scenario).then(|| msg!(sim_result_activity_not_modelled));
-    let parts = [
+    sentences([
         Some(effect),
         milder_mistakes(outcome),
         loss(outcome),
         unfair,
-    ];
-    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
+    ])
 }
 
 /// The loss prevented alone and with sharing, and how sure the difference is.
@@ -192,10 +197,10 @@ fn loss(outcome: &Outcome) -> Option<Message> {
         let [value, low, high] = [gain.value, low, high].map(|it| gain.signed(it));
         msg!(sim_result_difference, value, low, high)
     });
-    let parts = [msg!(sim_result_loss, alone, sharing)]
-        .into_iter()
-        .chain(difference);
-    Some(joined(parts, msg!(sim_between_sentences)))
+    Some(sentences([
+        Some(msg!(sim_result_loss, alone, sharing)),
+        difference,
+    ]))
 }
 
 /// The wrongful restrictions at other lenders that are too mild to count as locks.

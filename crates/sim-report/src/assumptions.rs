@@ -7,13 +7,13 @@ use interlock_record::{Reason, Span};
 use interlock_report::gain::{Figure, grouped};
 use interlock_rules::policy::{Confirm, Policy};
 use interlock_sim::cascade::scenario::{
-    Applicants, Cause, CutOff, DrawsAt, EchoOrigin, Follows, Lenders, Numbers, Observers, PPM,
-    Receipts, Releases, Repayment, Sizes, Spread, Stage,
+    Applicants, Cause, CutOff, DrawsAt, Follows, Lenders, Numbers, Observers, PPM, Receipts,
+    Releases, Sizes, Spread, Stage,
 };
 use interlock_sim::cascade::{Scenario, Topic};
 
 use crate::Outcome;
-use crate::answer::joined;
+use crate::answer::{joined, sentences};
 use crate::story::span;
 
 /// Every assumption: the main ones, then the borrowers, what happens to them, and how lenders behave.
@@ -36,7 +36,7 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         && scenario.topic() == Topic::Locks
     {
         let reports = [msg!(sim_assumed_arrears), flags(&cut_off.arrears, scenario)];
-        all.push(sentences(reports.map(Some)));
+        all.push(sentences(reports));
     }
     all.extend(scenario.applicants.iter().map(|group| {
         let people = msg!(
@@ -52,7 +52,7 @@ pub fn all_assumptions(outcomes: &[Outcome]) -> Vec<Message> {
         }
 
         let onset = msg!(sim_assumed_onset, after = spread(group.onset));
-        sentences([name, onset, applications(group)].map(Some))
+        sentences([name, onset, applications(group)])
     }));
     all.extend(lenders(scenario));
     if outcomes.iter().any(|it| it.scenario.counts_receipts()) {
@@ -154,7 +154,7 @@ fn dependence(cut_off: &CutOff, scenario: &Scenario) -> Message {
         after = spread(cut_off.recovers_after),
         amount = numbers(cut_off.amount),
     );
-    sentences([falling_behind, recovery].map(Some))
+    sentences([falling_behind, recovery])
 }
 
 fn causes(scenario: &Scenario) -> impl Iterator<Item = &Cause> {
@@ -200,7 +200,7 @@ fn lenders(scenario: &Scenario) -> impl Iterator<Item = Message> {
             Releases::True => msg!(sim_assumed_releases_correct, after),
             Releases::All => msg!(sim_assumed_releases_all, after),
         };
-        sentences([msg!(sim_assumed_breaker, flags, window), releases].map(Some))
+        sentences([msg!(sim_assumed_breaker, flags, window), releases])
     });
 
     [
@@ -229,7 +229,7 @@ fn receipts(scenario: &Scenario) -> Message {
 fn review(outcomes: &[Outcome]) -> Option<Message> {
     let needs_staff = |outcome: &Outcome| {
         let scenario = &outcome.scenario;
-        let reach = outcome.scenario.reach();
+        let reach = scenario.reach();
         let is_manual = |policy: &Policy| {
             policy
                 .measures
@@ -300,7 +300,7 @@ fn cause(cause: &Cause, scenario: &Scenario) -> Message {
                     chance,
                     after = spread(it.after)
                 )),
-                (it.declared == EchoOrigin::FirstHand).then(|| msg!(sim_assumed_hidden_copies)),
+                (!it.is_declared).then(|| msg!(sim_assumed_hidden_copies)),
                 it.withdrawn_after
                     .map(|it| msg!(sim_assumed_copies_withdrawn, after = spread(it))),
             ])
@@ -356,7 +356,7 @@ fn flags(cause: &Cause, scenario: &Scenario) -> Message {
         cause
             .expires
             .map(|it| msg!(sim_assumed_expiry, after = span(it))),
-        Some(sentences(cause.stages.iter().map(stage).map(Some))),
+        Some(sentences(cause.stages.iter().map(stage))),
     ])
 }
 
@@ -390,9 +390,9 @@ fn applications(group: &Applicants) -> Message {
     let lenders = weighted(&group.lenders);
     let within = spread(group.within);
     let amount = numbers(group.amount);
-    let repayment = match group.repays {
-        Repayment::Never => msg!(sim_assumed_defaulters, lenders, within, amount),
-        Repayment::After(after) => {
+    let repayment = match group.repays_after {
+        None => msg!(sim_assumed_defaulters, lenders, within, amount),
+        Some(after) => {
             msg!(
                 sim_assumed_honest,
                 lenders,
@@ -457,10 +457,6 @@ fn weights(entries: &[(u64, u64)]) -> Option<Message> {
 
 fn numbers(numbers: Numbers) -> Message {
     range([numbers.least, numbers.most].map(|it| Message::verbatim(grouped(it))))
-}
-
-fn sentences(parts: impl IntoIterator<Item = Option<Message>>) -> Message {
-    joined(parts.into_iter().flatten(), msg!(sim_between_sentences))
 }
 
 fn spread(spread: Spread) -> Message {

@@ -52,6 +52,7 @@ struct Node {
     lines: Option<(String, Vec<&'static str>)>,
 }
 
+#[derive(Clone)]
 struct Step {
     at: Time,
     moment: Message,
@@ -78,14 +79,8 @@ impl Cascade {
         let mut notes = vec![msg!(sim_cascade_choice, borrower)];
         if steps.len() > MAX_STEPS {
             let last = steps.len() - 1;
-            let kept: BTreeSet<_> = (0..MAX_STEPS)
-                .map(|it| it * last / (MAX_STEPS - 1))
-                .collect();
-            steps = steps
-                .into_iter()
-                .enumerate()
-                .filter_map(|(index, step)| kept.contains(&index).then_some(step))
-                .collect();
+            let kept = (0..MAX_STEPS).map(|it| it * last / (MAX_STEPS - 1));
+            steps = kept.map(|index| steps[index].clone()).collect();
             notes.push(msg!(sim_cascade_fewer_steps));
         }
 

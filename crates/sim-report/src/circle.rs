@@ -2,13 +2,14 @@
 
 use askama::Template;
 use interlock_i18n::{Language, Message, msg};
-use interlock_record::{Measure, Span, Time};
+use interlock_record::{Measure, Time};
 use interlock_sim::cascade::{Change, RunError, Scenario, Trace};
 
 use crate::Outcome;
 use crate::cascade::drawn_platforms;
 use crate::figure::number;
 use crate::samples::{BY_GENERATION, FigureSamples};
+use crate::story::day;
 
 /// The length of the time axis and of the longest bar, in pixels.
 const WIDTH: f64 = 260.0;
@@ -99,7 +100,8 @@ impl Circle {
             language,
             borrower,
             panels: sides.iter().zip(&traces).map(panel).collect(),
-            days: [axis.from, axis.until.just_before()].map(|at| day(&alone, at)),
+            days: [axis.from, axis.until.just_before()]
+                .map(|at| msg!(sim_day, day = day(&alone, at))),
             legend: Measure::ALL[1..].iter().copied().filter(occurs).collect(),
         })
     }
@@ -129,9 +131,4 @@ impl TimeAxis {
             .map(|(change, until)| (change.measure, self.stretch(change.at, until)))
             .collect()
     }
-}
-
-fn day(scenario: &Scenario, at: Time) -> Message {
-    let day = at.since(scenario.start).micros() / Span::from_days(1).micros() + 1;
-    msg!(sim_day, day = day.unsigned_abs())
 }

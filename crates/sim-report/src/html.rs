@@ -8,11 +8,13 @@ use interlock_report::gain::{Figure, Report, Table, grouped};
 use interlock_sim::cascade::RunError;
 use interlock_sim::cascade::scenario::MAX_COMPARED;
 
+use crate::answer::result;
 use crate::cascade::Cascade;
 use crate::circle::Circle;
 use crate::figure::whole;
 use crate::samples::FigureSamples;
-use crate::{Outcome, all_assumptions, answer, policies};
+use crate::tables::{comparison, further};
+use crate::{Outcome, all_assumptions, headline, policies};
 
 const COLOURS: [&str; MAX_COMPARED] = [
     "#0b5cad", "#d9730d", "#57606a", "#1a7f37", "#8250df", "#a4231c", "#bf3989", "#1f2328",
@@ -109,13 +111,12 @@ pub fn html(
         policies_note: text(policies::note(outcomes)),
     };
 
-    let mut beginning = answer(outcomes);
-    beginning.warnings.insert(0, msg!(sim_caution));
-    beginning.assumptions.clear();
-
     // The circle comes before the long tables.
-    let mut tables = std::mem::take(&mut beginning.details);
-    let mut comparison = tables.remove(0);
+    let mut beginning = headline(outcomes);
+    beginning.warnings.insert(0, msg!(sim_caution));
+    beginning.answer.extend(outcomes.iter().map(result));
+
+    let mut comparison = comparison(outcomes);
     comparison.notes.extend(meanings(language));
     if outcomes[0].varied.is_empty() {
         comparison.notes.push(msg!(sim_note_sensitivity));
@@ -125,7 +126,7 @@ pub fn html(
         warnings: Vec::new(),
         answer: Vec::new(),
         comparison,
-        details: tables,
+        details: further(outcomes),
         assumptions: all_assumptions(outcomes),
     };
 

@@ -36,27 +36,29 @@ pub(crate) fn verdict(outcome: &Outcome) -> Option<Message> {
 pub(crate) fn table(outcomes: &[Outcome]) -> Table {
     let scenario = &outcomes[0].scenario;
     let [prevented, caused, net, locks, outlasted] = HEADLINE;
-    let money = [
-        (msg!(sim_losses_prevented), prevented),
-        (msg!(sim_losses_caused), caused),
-        (msg!(sim_net), net),
+    // The row without a column is the net's difference from acting alone.
+    let mut figures = vec![
+        (msg!(sim_losses_prevented), Some(prevented)),
+        (msg!(sim_losses_caused), Some(caused)),
+        (msg!(sim_net), Some(net)),
+        (msg!(sim_net_difference), None),
     ];
-    let mut circle = Vec::new();
     let mut notes = Vec::new();
     if scenario.cut_off.is_some() && scenario.topic() == Topic::Locks {
-        circle.extend([
-            (msg!(sim_wrongly_locked_elsewhere), LOCKED_ELSEWHERE),
-            (msg!(sim_fell_behind), FELL_BEHIND),
-            (msg!(sim_circle_locks), locks),
-            (msg!(sim_circle_outlasted), outlasted),
+        figures.extend([
+            (msg!(sim_wrongly_locked_elsewhere), Some(LOCKED_ELSEWHERE)),
+            (msg!(sim_fell_behind), Some(FELL_BEHIND)),
+            (msg!(sim_circle_locks), Some(locks)),
+            (msg!(sim_circle_outlasted), Some(outlasted)),
         ]);
         notes.push(msg!(sim_note_circle));
     }
 
     let cells = |samples: &FigureSamples, difference: Message| -> Vec<Message> {
-        let of = |(_, column): &(Message, &str)| cell(samples, column);
-        let money = money.iter().map(of).chain([difference]);
-        money.chain(circle.iter().map(of)).collect()
+        let columns = figures.iter().map(|(_, column)| *column);
+        columns
+            .map(|it| it.map_or(difference.clone(), |it| cell(samples, it)))
+            .collect()
     };
     let mut titles = Vec::new();
     let mut columns = Vec::new();
@@ -86,12 +88,10 @@ pub(crate) fn table(outcomes: &[Outcome]) -> Table {
         columns.push(cells(&outcome.stated.sharing, difference));
     }
 
-    let label = |(label, _): &(Message, &str)| label.clone();
-    let labels = money.iter().map(label).chain([msg!(sim_net_difference)]);
-    let rows = labels
-        .chain(circle.iter().map(label))
+    let rows = figures
+        .into_iter()
         .enumerate()
-        .map(|(row, label)| (label, columns.iter().map(|it| it[row].clone()).collect()));
+        .map(|(row, (label, _))| (label, columns.iter().map(|it| it[row].clone()).collect()));
 
     let runs = outcomes[0].runs;
     notes.extend((runs > 1).then(|| msg!(sim_note_runs, runs)));

@@ -1,6 +1,6 @@
 //! The runs of a scenario under one policy.
 
-use interlock_i18n::Message;
+use interlock_i18n::{Message, msg};
 use interlock_sim::cascade::scenario::{Assumption, Setting};
 use interlock_sim::cascade::{Example, Logged, Run, RunError, Runs, Scenario, scenario_columns};
 
@@ -131,13 +131,13 @@ impl Outcome {
     pub(crate) fn name(&self) -> Message {
         self.policy
             .as_ref()
-            .map_or_else(|| interlock_i18n::msg!(sim_own_policy), Message::verbatim)
+            .map_or_else(|| msg!(sim_own_policy), Message::verbatim)
     }
 
     /// The title of its column.
     pub(crate) fn title(&self) -> Message {
         self.policy
             .as_ref()
-            .map_or_else(|| interlock_i18n::msg!(sim_own_title), Message::verbatim)
+            .map_or_else(|| msg!(sim_own_title), Message::verbatim)
     }
 }

@@ -7,7 +7,7 @@ use interlock_record::{Measure, Reason};
 use interlock_rules::policy::{ActivityRule, Confirm, Policy, Rule};
 
 use crate::Outcome;
-use crate::answer::joined;
+use crate::answer::{joined, sentences};
 use crate::story::span;
 
 /// Each label with a cell per policy. A label without cells is a heading.
@@ -32,23 +32,30 @@ pub(crate) fn rows(outcomes: &[Outcome]) -> Vec<(Message, Vec<Message>)> {
     let by_flags = |measure| row(msg!(measure, measure), &|it| thresholds(it, measure));
     let by_activity = |measure| row(msg!(measure, measure), &|it| activities(it, measure));
 
-    let mut sections: Vec<(Message, Vec<_>)> = Vec::new();
+    let mut all = Vec::new();
+    let mut section = |heading, rows: Vec<_>| {
+        if !rows.is_empty() {
+            all.push((heading, Vec::new()));
+            all.extend(rows);
+        }
+    };
     if !reasons.is_empty() {
-        let weights = reasons.iter().copied().filter_map(by_reason).collect();
-        sections.push((msg!(sim_rule_reasons), weights));
-        let rules = measures().filter_map(by_flags).collect();
-        sections.push((msg!(sim_rule_measures), rules));
+        section(
+            msg!(sim_rule_reasons),
+            reasons.into_iter().filter_map(by_reason).collect(),
+        );
+        section(
+            msg!(sim_rule_measures),
+            measures().filter_map(by_flags).collect(),
+        );
     }
     if scenario.has_applications() {
-        let rules = measures().filter_map(by_activity).collect();
-        sections.push((msg!(sim_rule_activities), rules));
+        section(
+            msg!(sim_rule_activities),
+            measures().filter_map(by_activity).collect(),
+        );
     }
-
-    sections
-        .into_iter()
-        .filter(|(_, rows)| !rows.is_empty())
-        .flat_map(|(heading, rows)| [(heading, Vec::new())].into_iter().chain(rows))
-        .collect()
+    all
 }
 
 /// What the table leaves out.
@@ -56,10 +63,10 @@ pub(crate) fn note(outcomes: &[Outcome]) -> Message {
     let varies = outcomes.iter().any(|it| {
         it.scenario.later_policies().next().is_some() || !it.scenario.platforms.overlays.is_empty()
     });
-    let parts = [msg!(sim_rule_note)]
-        .into_iter()
-        .chain(varies.then(|| msg!(sim_rule_note_varies)));
-    joined(parts, msg!(sim_between_sentences))
+    sentences([
+        Some(msg!(sim_rule_note)),
+        varies.then(|| msg!(sim_rule_note_varies)),
+    ])
 }
 
 /// What a flag of this reason counts for at other lenders.

@@ -5,8 +5,6 @@ use interlock_record::{ActivityKind, Measure, Outcome, Span, Statement, Time};
 use interlock_report::duration;
 use interlock_sim::cascade::Scenario;
 
-use crate::answer::joined;
-
 /// A time as the day of the scenario and the time of that day.
 pub fn moment(scenario: &Scenario, at: Time) -> Message {
     let seconds = seconds(at.since(scenario.start));
@@ -16,7 +14,12 @@ pub fn moment(scenario: &Scenario, at: Time) -> Message {
         seconds / 60 % 60,
         seconds % 60
     );
-    msg!(sim_moment, day = seconds / 86_400 + 1, time)
+    msg!(sim_moment, day = day(scenario, at), time)
+}
+
+/// The day of the scenario, from 1.
+pub(crate) fn day(scenario: &Scenario, at: Time) -> u64 {
+    seconds(at.since(scenario.start)) / 86_400 + 1
 }
 
 /// A setting's duration, in a unit that needs no rounding.
@@ -46,14 +49,9 @@ pub fn event(scenario: &Scenario, platform: u32, statement: &Statement) -> Optio
     Some(match statement {
         Statement::Flag(flag) if !flag.derived_from.is_empty() => msg!(sim_event_copy, lender),
         Statement::Flag(flag) => {
-            let reason = flag.reason;
+            let reason = msg!(report_reason, reason = flag.reason);
             let severity = msg!(severity, severity = flag.severity);
-            msg!(
-                sim_event_flag,
-                lender,
-                reason = msg!(report_reason, reason),
-                severity
-            )
+            msg!(sim_event_flag, lender, reason, severity)
         }
         Statement::Withdraw(_) => msg!(sim_event_withdrawal, lender),
         Statement::Recall(_) => msg!(sim_event_recall, lender),
@@ -81,10 +79,5 @@ pub fn measures(applied: &[Measure]) -> Message {
         let lenders = msg!(lenders, count);
         (count > 0).then(|| msg!(sim_measure_at, measure = msg!(measure, measure), lenders))
     });
-    let counts: Vec<_> = counts.collect();
-    if counts.is_empty() {
-        msg!(sim_no_measure)
-    } else {
-        joined(counts, msg!(separator_comma))
-    }
+    Message::list(counts, msg!(separator_comma)).unwrap_or_else(|| msg!(sim_no_measure))
 }

@@ -23,8 +23,15 @@ pub(crate) fn comparison(outcomes: &[Outcome]) -> Table {
     }
 }
 
+/// The tables after the [`comparison`].
+pub(crate) fn further(outcomes: &[Outcome]) -> Vec<Table> {
+    let mut tables = sensitivity(outcomes);
+    tables.push(details(outcomes));
+    tables
+}
+
 /// How the gain and the harm move with the assumptions, if these were varied.
-pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
+fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
     let first = &outcomes[0];
     let table = |(column, figure): (&str, Message)| {
         let rows = |outcome: &Outcome| -> Vec<Row> {
@@ -52,7 +59,7 @@ pub(crate) fn sensitivity(outcomes: &[Outcome]) -> Vec<Table> {
 }
 
 /// Who is locked or refused when lenders share, with a column per policy.
-pub(crate) fn details(outcomes: &[Outcome]) -> Table {
+fn details(outcomes: &[Outcome]) -> Table {
     let scenario = &outcomes[0].scenario;
     let mut rows = Vec::new();
     let mut notes = Vec::new();

@@ -7,7 +7,7 @@
 //! account's state is seen by its first lender in that month, by the second a week later if it is
 //! at least two months overdue, and by the third a week after that if it is at least three.
 
-use interlock_record::{Measure, Reason, Severity, Span, Time};
+use interlock_record::{Span, Time};
 use interlock_rules::text::FileError;
 use interlock_tables::{Column, FileErrors, Mistakes, Row, Table, month};
 
@@ -127,7 +127,7 @@ fn play(
             let time = month.plus(moment);
             let sees_it = *state > i64::try_from(place).unwrap_or(0);
             let (op, flag) = match (sees_it, flagged[lender]) {
-                (true, _) => (Op::Add, Some(said(*state))),
+                (true, _) => (Op::Add, Some(FlagContent::overdue(state.unsigned_abs()))),
                 (false, true) if *state <= 0 => (Op::Repay, None),
                 (false, _) => continue,
             };
@@ -140,22 +140,6 @@ fn play(
                 flag,
             });
         }
-    }
-}
-
-/// What so many months overdue are called.
-fn said(months: i64) -> FlagContent {
-    let (severity, measure) = match months {
-        ..=1 => (Severity::Low, Measure::Observe),
-        2 => (Severity::Medium, Measure::ReduceLimit),
-        3 => (Severity::High, Measure::Freeze),
-        _ => (Severity::Critical, Measure::Lock),
-    };
-    FlagContent {
-        reason: Reason::Overdue,
-        severity,
-        confidence: 100,
-        measure,
     }
 }
 

@@ -47,6 +47,24 @@ pub struct FlagContent {
     pub measure: Measure,
 }
 
+impl FlagContent {
+    /// What a lender says of a loan that is so many months overdue.
+    pub(crate) const fn overdue(months: u64) -> Self {
+        let (severity, measure) = match months {
+            ..=1 => (Severity::Low, Measure::Observe),
+            2 => (Severity::Medium, Measure::ReduceLimit),
+            3 => (Severity::High, Measure::Freeze),
+            _ => (Severity::Critical, Measure::Lock),
+        };
+        Self {
+            reason: Reason::Overdue,
+            severity,
+            confidence: 100,
+            measure,
+        }
+    }
+}
+
 /// The header of a file of events.
 pub const HEADER: &str = "time,issuer,op,subject,reason,severity,confidence,measure";
 

@@ -7,6 +7,7 @@ use interlock_record::{BadId, CureKind, FeedNumber, Measure, MemberId, Position,
 use interlock_rules::evidence::{Cure, Evidence, Flag, Origin};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
+use serde::Serialize;
 
 use crate::events::{Event, Events, FlagContent, Op};
 use crate::plain;
@@ -31,7 +32,7 @@ pub struct LogEvidence {
 }
 
 /// How much was said.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Counts {
     /// Flags.
     pub flags: u64,
@@ -40,13 +41,14 @@ pub struct Counts {
     /// Events that take flags back.
     pub withdrawals: u64,
     /// Those of them whose issuer had no flag on the subject.
+    #[serde(skip)]
     pub idle: u64,
     /// Cures.
     pub cures: u64,
 }
 
 /// What became of the subjects.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Outcome {
     /// How many were ever at the measure, or above it.
     pub ever: u64,

@@ -1,9 +1,10 @@
 //! Evidence in which nothing differs but who said it and when: what models of contagion speak of.
 
-use std::collections::BTreeSet;
-
 use interlock_record::{FeedNumber, IdType, Measure, MemberId, Position, Reason, Severity, Time};
-use interlock_rules::evidence::{Evidence, Flag, Hold, Origin};
+use interlock_rules::evidence::{Evidence, Flag, Hold, Origin, Receipt, ReceiptBasis};
+use interlock_rules::policy::{Policy, Schedule};
+use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, timeline};
+use itertools::Itertools as _;
 
 use crate::events::FlagContent;
 use interlock_trials::network::START_MICROS;
@@ -67,29 +68,58 @@ pub const SAID: FlagContent = FlagContent {
     measure: Measure::Lock,
 };
 
-/// So many members that flag one after another, a second apart.
-pub fn flagged(flags: u32) -> (BTreeSet<MemberId>, Evidence) {
-    let members = (0..flags).map(member).collect();
-    let flags = (0..flags)
+/// Whether the consortium locks a subject that these members flag, each in the second of its number.
+pub(crate) fn locks(policies: &Schedule, issuers: impl Iterator<Item = u32>) -> bool {
+    let flags: Vec<Flag> = issuers
         .map(|number| flag(position(number, number)))
         .collect();
-    (
+    // Who says nothing plays no part in this decision: there are no receipts.
+    let members = &flags.iter().map(|flag| flag.position.member).collect();
+    let setting = EvaluationContext {
+        policies,
         members,
-        Evidence {
-            flags,
-            ..Evidence::default()
-        },
-    )
+        view: Perspective::Consortium,
+    };
+
+    let evidence = Evidence {
+        flags,
+        ..Evidence::default()
+    };
+    let steps = timeline(&setting, &evidence).transitions;
+    steps.iter().any(|step| step.to >= Measure::Lock)
+}
+
+/// The timeline of one of the first `members` members, under its own policy.
+pub(crate) fn timeline_of(
+    number: u32,
+    members: u32,
+    policy: &Policy,
+    evidence: &Evidence,
+) -> Timeline {
+    let setting = EvaluationContext {
+        policies: &Schedule::constant(policy.clone()),
+        members: &(0..members).map(member).collect(),
+        view: Perspective::Member(member(number)),
+    };
+    timeline(&setting, evidence)
+}
+
+/// A member's receipt at a second, which names no flags.
+pub(crate) fn receipt(number: u32, at: u32, measure: Measure) -> Receipt {
+    Receipt {
+        position: position(number, at),
+        measure,
+        ground: ReceiptBasis::Unnamed,
+    }
 }
 
 /// The policy file in which every flag of [`flag`]'s kind weighs 100 points and stays, and a lock asks
 /// for what is given: lines of a rule, such as `issuers = 2`.
 pub fn policy(head: &str, rules: &[&str]) -> String {
-    let rules: Vec<String> = rules
+    let rules = rules
         .iter()
         .map(|rule| format!("[[measure.LOCK.rule]]\n{rule}\n"))
-        .collect();
-    let rules = rules.concat();
+        .join("");
     format!(
         "version = 1\nissuer_cap = 100\nwitness_points = 100\n{head}\n\
          [reason.OTHER]\npoints = {{ LOW = 100, MEDIUM = 100, HIGH = 100, CRITICAL = 100 }}\n\

@@ -136,30 +136,29 @@ impl<'a> Story<'a> {
         });
     }
 
-    fn flag(&mut self, lender: usize, time: Time, said: (Reason, Severity, u8, Measure)) {
-        let (reason, severity, confidence, measure) = said;
-        self.put(
-            lender,
-            Op::Add,
-            time,
-            Some(FlagContent {
-                reason,
-                severity,
-                confidence,
-                measure,
-            }),
-        );
+    /// Raises a flag for which the lender has locked the account.
+    fn lock(
+        &mut self,
+        lender: usize,
+        time: Time,
+        reason: Reason,
+        severity: Severity,
+        confidence: u8,
+    ) {
+        let said = FlagContent {
+            reason,
+            severity,
+            confidence,
+            measure: Measure::Lock,
+        };
+        self.put(lender, Op::Add, time, Some(said));
     }
 
     fn steady(&mut self, dice: &mut Dice) {
         if dice.permille(100) {
             let lender = self.lenders[0];
             let late = self.on(0, dice);
-            self.flag(
-                lender,
-                late,
-                (Reason::Overdue, Severity::Low, 100, Measure::Observe),
-            );
+            self.put(lender, Op::Add, late, Some(FlagContent::overdue(1)));
             let paid = 3 + dice.below(25);
             let paid = self.on(paid, dice);
             self.put(lender, Op::Repay, paid, None);
@@ -170,15 +169,9 @@ impl<'a> Story<'a> {
         let catches_up = dice.permille(667);
         for (late, lender) in (0..).zip(self.lenders.clone()) {
             let months = 1 + dice.below(4);
-            let grades = [
-                (Severity::Low, Measure::Observe),
-                (Severity::Medium, Measure::ReduceLimit),
-                (Severity::High, Measure::Freeze),
-                (Severity::Critical, Measure::Lock),
-            ];
-            for (month, (severity, measure)) in (0..months).zip(grades) {
+            for month in 0..months {
                 let time = self.on(late * 20 + month * 30, dice);
-                self.flag(lender, time, (Reason::Overdue, severity, 100, measure));
+                self.put(lender, Op::Add, time, Some(FlagContent::overdue(month + 1)));
             }
             if catches_up {
                 let paid = self.on(late * 20 + months * 30 + dice.below(20), dice);
@@ -197,13 +190,13 @@ impl<'a> Story<'a> {
                 Severity::Medium
             };
             let confidence = 70 + u8::try_from(dice.below(31)).unwrap_or(0);
-            let said = (
+            self.lock(
+                lender,
+                time,
                 Reason::MultiPlatformBorrowing,
                 severity,
                 confidence,
-                Measure::Lock,
             );
-            self.flag(lender, time, said);
         }
     }
 
@@ -216,15 +209,12 @@ impl<'a> Story<'a> {
             let day = dice.below(7);
             let time = self.on(day, dice);
             let confidence = 80 + u8::try_from(dice.below(21)).unwrap_or(0);
-            self.flag(
+            self.lock(
                 lender,
                 time,
-                (
-                    Reason::FraudSuspected,
-                    Severity::High,
-                    confidence,
-                    Measure::Lock,
-                ),
+                Reason::FraudSuspected,
+                Severity::High,
+                confidence,
             );
         }
     }
@@ -232,16 +222,7 @@ impl<'a> Story<'a> {
     fn mistaken(&mut self, dice: &mut Dice) {
         let lender = self.lenders[0];
         let time = self.on(0, dice);
-        self.flag(
-            lender,
-            time,
-            (
-                Reason::FraudSuspected,
-                Severity::Critical,
-                90,
-                Measure::Lock,
-            ),
-        );
+        self.lock(lender, time, Reason::FraudSuspected, Severity::Critical, 90);
         let day = 1 + dice.below(10);
         let noticed = self.on(day, dice);
         self.put(lender, Op::Del, noticed, None);

@@ -6,6 +6,7 @@
 
 mod benchmarks;
 mod harness;
+mod plots;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand, ValueEnum};
 

@@ -5,7 +5,7 @@ use interlock_record::{Span, Time};
 
 use super::draw::{Stream, dice, happens};
 use super::plan::different_lenders;
-use super::scenario::{Applicants, Numbers, Repayment, Scenario, Spread};
+use super::scenario::{Applicants, Numbers, Scenario, Spread};
 use interlock_trials::dice::Dice;
 
 /// A regular repays a drawdown this long after the next one, so that the line is never empty.
@@ -62,20 +62,20 @@ impl Applicant {
     /// One of the scenario's people.
     pub(super) fn of(scenario: &Scenario, seed: u64, borrower: u32) -> Option<Self> {
         let mut in_group = borrower;
-        let mut groups = scenario.applicants.iter().enumerate();
-        let (number, group) = loop {
-            let (number, group) = groups.next()?;
-            match in_group.checked_sub(group.count) {
-                Some(rest) => in_group = rest,
-                None => break (number, group),
+        for (number, group) in scenario.applicants.iter().enumerate() {
+            if in_group >= group.count {
+                in_group -= group.count;
+                continue;
             }
-        };
-        // Whoever is in other groups changes nothing for this one.
-        let dice = dice(seed, Stream::Applicant, number as u64, u64::from(in_group));
-        Some(match group.draws_every {
-            Some(every) => Self::regular(scenario, borrower, (number, group), every, dice),
-            None => Self::draw(scenario, borrower, (number, group), scenario.start, dice),
-        })
+
+            // Whoever is in other groups changes nothing for this one.
+            let dice = dice(seed, Stream::Applicant, number as u64, in_group.into());
+            return Some(match group.draws_every {
+                Some(every) => Self::regular(scenario, borrower, (number, group), every, dice),
+                None => Self::draw(scenario, borrower, (number, group), scenario.start, dice),
+            });
+        }
+        None
     }
 
     /// Somebody who draws on each of their credit lines at a fixed interval, until the scenario ends.
@@ -135,10 +135,7 @@ impl Applicant {
     ) -> Self {
         let asked = dice.weighted(&group.lenders);
         let takes = group.takes.map_or(asked, |takes| takes.draw(&mut dice));
-        let repays_after = match group.repays {
-            Repayment::Never => None,
-            Repayment::After(spread) => Some(spread.draw(&mut dice)),
-        };
+        let repays_after = group.repays_after.map(|after| after.draw(&mut dice));
         let is_one_journey = happens(&mut dice, group.marketplace_ppm);
         let begins = start.plus(group.onset.draw(&mut dice));
         let within = group.within.draw(&mut dice);
@@ -208,8 +205,7 @@ impl Applicant {
 }
 
 /// Any part of a span.
-fn part_of(span: Span, dice: &mut Dice) -> Span {
-    let micros = u64::try_from(span.micros()).unwrap_or(0);
-    let part = i64::try_from(dice.below(micros.saturating_add(1))).unwrap_or(0);
-    Span::from_micros(part).unwrap_or(span)
+fn part_of(most: Span, dice: &mut Dice) -> Span {
+    let least = Span::ZERO;
+    Spread { least, most }.draw(dice)
 }

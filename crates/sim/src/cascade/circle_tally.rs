@@ -9,7 +9,7 @@ use interlock_record::{Measure, Span, Time};
 use super::circle::{Dependent, Fate};
 use super::plan::Plan;
 use super::scenario::Scenario;
-use super::tally::spans;
+use super::tally::{micros, spans};
 
 /// How many generations are told apart.
 pub const GENERATIONS: usize = 3;
@@ -87,8 +87,7 @@ impl CircleTally {
         if let Some((lifted, retracted)) = lifted.zip(without.plan.retracted_at())
             && retracted <= end
         {
-            let outlasted = lifted.max(retracted).since(retracted);
-            tally.outlasted.push(outlasted.micros().unsigned_abs());
+            tally.outlasted.push(micros(retracted, lifted));
             tally.still_locked = u64::from(lifted >= end);
         }
         tally

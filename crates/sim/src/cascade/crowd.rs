@@ -4,7 +4,9 @@
 //! The engine adds what receipts bring about to a decision in one way only: a rule is met from a
 //! share of peers on. As long as no rule's answer changes, neither does the decision.
 
-use interlock_record::{Measure, MemberId, Time};
+use std::collections::BTreeSet;
+
+use interlock_record::{Measure, MemberId, Statement, Time};
 use interlock_rules::evidence::{Evidence, ReceiptBasis};
 use interlock_rules::policy::{PeerReceipts, Policy, Schedule};
 use interlock_rules::timeline::{EvaluationContext, FlagStatus, Perspective, explain};
@@ -23,11 +25,11 @@ pub(super) struct Crowd {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PeerRule {
     /// From when the policy holds.
-    from: Time,
+    pub from: Time,
     /// The platforms whose receipts count, the one that evaluates included if it is one of them.
     peers: Vec<u32>,
     /// From which measure on, and from how many of a thousand on, receipts meet a part of a rule.
-    thresholds: Vec<(Measure, u64)>,
+    thresholds: BTreeSet<(Measure, u64)>,
 }
 
 impl Crowd {
@@ -60,19 +62,13 @@ impl Crowd {
         Self { measures }
     }
 
-    /// How many of these peers do at least so much.
-    fn acting(&self, peers: &[u32], measure: Measure) -> u64 {
-        let acts = |peer: &&u32| self.measures[**peer as usize] >= Some(measure);
-        peers.iter().filter(acts).count() as u64
-    }
-
     /// The answers to what `asked` asks, over all its peers and without regard to who evaluates.
     pub(super) fn counts(&self, asked: &PeerRule) -> Vec<u64> {
-        asked
-            .thresholds
-            .iter()
-            .map(|(measure, _)| self.acting(&asked.peers, *measure))
-            .collect()
+        let acting = |&(measure, _): &(Measure, u64)| {
+            let acts = |peer: &&u32| self.measures[**peer as usize] >= Some(measure);
+            asked.peers.iter().filter(acts).count() as u64
+        };
+        asked.thresholds.iter().map(acting).collect()
     }
 
     /// Which thresholds are met for a platform, given the counts over all peers.
@@ -112,15 +108,11 @@ impl PeerRule {
                 .iter()
                 .map(move |rule| (*measure, rule.peer_permille))
         });
-        let mut thresholds: Vec<(Measure, u64)> = rules
-            .filter(|(_, permille)| counts && *permille > 0)
-            .collect();
-        thresholds.sort_unstable();
-        thresholds.dedup();
+        let thresholds = rules.filter(|(_, permille)| counts && *permille > 0);
         Self {
             from,
             peers: peers.collect(),
-            thresholds,
+            thresholds: thresholds.collect(),
         }
     }
 
@@ -128,20 +120,13 @@ impl PeerRule {
     pub(super) fn has_peer(&self, platform: u32) -> bool {
         self.peers.binary_search(&platform).is_ok()
     }
-
-    /// The one that holds at `now`.
-    pub(super) fn at(all: &[Self], now: Time) -> &Self {
-        let next = all.partition_point(|asked| asked.from <= now);
-        &all[next.max(1) - 1]
-    }
 }
 
 /// Every instant at which a flag may end that nobody says anything at: a receipt that names it may
 /// count for nothing from then on.
-pub(super) fn ends(world: &World<'_>, plan: &Plan) -> Vec<Time> {
-    use interlock_record::Statement;
+pub(super) fn ends(world: &World<'_>, plan: &Plan) -> BTreeSet<Time> {
     let policies = &world.scenario.policies;
-    let mut ends: Vec<Time> = policies.switches().collect();
+    let mut ends: BTreeSet<Time> = policies.switches().collect();
     for act in &plan.acts {
         match &act.placed.statement {
             Statement::Flag(flag) => {
@@ -162,7 +147,6 @@ pub(super) fn ends(world: &World<'_>, plan: &Plan) -> Vec<Time> {
             _ => {}
         }
     }
-    ends.sort_unstable();
-    ends.dedup();
+
     ends
 }

@@ -3,6 +3,7 @@
 
 use interlock_record::{Measure, Time};
 use interlock_rules::policy::{Confirm, Policy};
+use itertools::Itertools as _;
 
 use super::draw::{Stream, dice, happens};
 use super::plan::Plan;
@@ -46,12 +47,7 @@ pub(super) struct Enforcement {
 
 impl Enforcement {
     pub(super) fn new(seed: u64, borrower: u32, platform: u32) -> Self {
-        let dice = dice(
-            seed,
-            Stream::Enforcement,
-            u64::from(borrower),
-            u64::from(platform),
-        );
+        let dice = dice(seed, Stream::Enforcement, borrower.into(), platform.into());
         Self {
             dice,
             intended: Measure::None,
@@ -111,19 +107,13 @@ impl Enforcement {
 
     /// Does the first thing that is due at `until` or before; says by which decision, counted from 0.
     pub(super) fn act(&mut self, until: Time) -> Option<(Change, usize)> {
-        let first = self
-            .due
-            .iter()
-            .enumerate()
-            .min_by_key(|(index, due)| (due.change.at, *index));
-        let (index, due) = first?;
-        if due.change.at > until {
+        let first = self.due.iter().position_min_by_key(|due| due.change.at)?;
+        if self.due[first].change.at > until {
             return None;
         }
         let Due {
             change, decision, ..
-        } = *due;
-        self.due.remove(index);
+        } = self.due.remove(first);
         self.intended = change.measure;
         Some((change, decision))
     }
@@ -148,13 +138,13 @@ pub(super) fn answer(
 
 /// The greatest measure up to `measure` that needs no person.
 pub(super) fn without_person(policy: &Policy, measure: Measure) -> Measure {
-    let up_to = Measure::ALL
+    let is_free =
+        |lesser: &Measure| *lesser <= measure && policy.confirm_of(*lesser) == Confirm::Auto;
+    Measure::ALL
         .iter()
         .copied()
-        .rev()
-        .filter(|lesser| *lesser <= measure);
-    let mut free = up_to.filter(|lesser| policy.confirm_of(*lesser) == Confirm::Auto);
-    free.next().unwrap_or(Measure::None)
+        .rfind(is_free)
+        .unwrap_or(Measure::None)
 }
 
 /// What a platform does about a borrower on the ground of decisions, all of which are known.
@@ -204,17 +194,12 @@ pub(super) fn measure_at(changes: &[Change], at: Time) -> Measure {
 /// The greater of two at every instant.
 pub(super) fn greater(one: &[Change], other: &[Change]) -> Vec<Change> {
     if one.is_empty() || other.is_empty() {
-        return if one.is_empty() {
-            other.to_vec()
-        } else {
-            one.to_vec()
-        };
+        return [one, other].concat();
     }
-    let mut instants: Vec<Time> = one.iter().chain(other).map(|change| change.at).collect();
-    instants.sort_unstable();
-    instants.dedup();
+
+    let instants = one.iter().chain(other).map(|change| change.at);
     let mut both = Vec::new();
-    for at in instants {
+    for at in instants.sorted_unstable().dedup() {
         let measure = measure_at(one, at).max(measure_at(other, at));
         push(&mut both, Change { at, measure });
     }

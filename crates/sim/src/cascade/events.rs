@@ -1,13 +1,12 @@
 //! What happened in a run, one JSON object a line: statements, decisions and what platforms did.
 //! Borrower by borrower, each in order of time.
 
-use std::fmt::Write as _;
+use interlock_record::{Statement, StatementId, Time};
 
-use interlock_record::{Statement, Time};
-
-use super::applications::{Applicant, RequestKind};
-use super::lending::Course;
-use super::plan::{Act, Plan, Rightness, place};
+use super::applications::{Applicant, Application, RequestKind};
+use super::enforcement::Change;
+use super::lending::{Answer, Course, Loan};
+use super::plan::{Act, Draw, Plan, place};
 use super::stories::{LockOrigin, Stories};
 use super::world::World;
 
@@ -48,9 +47,7 @@ impl Log {
 
         for (first, count, changes) in &stories.decisions {
             let first = world.members[*first as usize];
-            for change in changes {
-                let at = change.at;
-                let measure = change.measure;
+            for &Change { at, measure } in changes {
                 lines.push((at, format!(
                     r#"{{"time":"{at}","borrower":{borrower},"what":"decided","first":"{first}","platforms":{count},"measure":"{measure}"}}"#
                 )));
@@ -59,22 +56,22 @@ impl Log {
 
         for story in &stories.platforms {
             let platform = world.members[story.platform as usize];
-            for change in &story.done {
-                let at = change.at;
-                let measure = change.measure;
+            for &Change { at, measure } in &story.done {
                 let deserves = plan.deserves(at);
-                let begun = story.begun_at(at).map(|begun| begun_as(world, begun));
-                let begun = begun.unwrap_or_default();
+                let begun = story.begun_at(at).map_or_default(|it| begun_as(world, it));
                 lines.push((at, format!(
                     r#"{{"time":"{at}","borrower":{borrower},"what":"did","platform":"{platform}","measure":"{measure}","deserves":"{deserves}"{begun}}}"#
                 )));
             }
         }
 
-        for draw in &plan.draws {
-            let at = draw.at;
-            let amount = draw.amount;
-            let platform = world.members[draw.platform as usize];
+        for &Draw {
+            at,
+            platform,
+            amount,
+        } in &plan.draws
+        {
+            let platform = world.members[platform as usize];
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"draws","platform":"{platform}","amount":{amount}}}"#
             )));
@@ -90,8 +87,7 @@ impl Log {
         let mut lines = Vec::new();
         for (asked, answer) in applicant.applications.iter().zip(&course.answers) {
             let platform = world.members[asked.platform as usize];
-            let at = asked.at;
-            let amount = asked.amount;
+            let Application { at, amount, .. } = *asked;
             let measure = answer.measure;
             let what = match asked.kind {
                 RequestKind::NewLoan => "applies",
@@ -100,16 +96,18 @@ impl Log {
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"{what}","group":"{group}","platform":"{platform}","amount":{amount},"measure":"{measure}"}}"#
             )));
-            let at = answer.at;
-            let offer = answer.offer;
+            let Answer { at, offer, .. } = *answer;
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"answered","platform":"{platform}","offer":{offer}}}"#
             )));
         }
-        for loan in &course.loans {
-            let platform = world.members[loan.platform as usize];
-            let at = loan.at;
-            let amount = loan.amount;
+        for &Loan {
+            at,
+            platform,
+            amount,
+        } in &course.loans
+        {
+            let platform = world.members[platform as usize];
             lines.push((at, format!(
                 r#"{{"time":"{at}","borrower":{borrower},"what":"borrows","platform":"{platform}","amount":{amount}}}"#
             )));
@@ -142,8 +140,8 @@ fn begun_as(world: &World<'_>, begun: &LockOrigin) -> String {
 
 fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
     let position = act.placed.position;
-    let ordinal = |id: &interlock_record::StatementId| place(id).1;
-    let mut line = format!(
+    let ordinal = |id: &StatementId| place(id).1;
+    let head = format!(
         r#"{{"time":"{}","borrower":{},"what":"{}","platform":"{}","statement":{}"#,
         position.time,
         plan.borrower,
@@ -157,17 +155,13 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
             let truth = act.flag;
             let cause = truth.and_then(|it| world.scenario.all_causes().nth(it.cause as usize));
             let cause = cause.map_or("", |it| &it.name);
-            let mistaken = truth.is_some_and(|truth| truth.rightness == Rightness::Mistaken);
-            let derived = flag.derived_from.first().map(&ordinal);
-            let mut more = format!(
-                r#","cause":"{cause}","mistaken":{mistaken},"held":{},"reason":"{}","severity":"{}","confidence":{},"applied":"{}""#,
+            let mistaken = truth.is_some_and(|truth| truth.is_mistaken);
+            let source = flag.derived_from.first().map(&ordinal);
+            let derived = source.map_or_default(|it| format!(r#","derived_from":{it}"#));
+            format!(
+                r#","cause":"{cause}","mistaken":{mistaken},"held":{},"reason":"{}","severity":"{}","confidence":{},"applied":"{}"{derived}"#,
                 act.placed.held, flag.reason, flag.severity, flag.confidence, flag.applied_measure
-            );
-            if let Some(source) = derived {
-                write!(more, r#","derived_from":{source}"#)
-                    .expect("writing to a string cannot fail");
-            }
-            more
+            )
         }
         Statement::Withdraw(withdraw) => {
             format!(
@@ -196,7 +190,5 @@ fn said(world: &World<'_>, plan: &Plan, act: &Act) -> String {
         Statement::Receipt(_) | Statement::Seen(_) | Statement::Erase(_) => String::new(),
     };
 
-    line.push_str(&more);
-    line.push('}');
-    line
+    head + &more + "}"
 }

@@ -13,7 +13,7 @@ use interlock_rules::evidence::{Evidence, Ids};
 use super::crowd::{self, Crowd};
 use super::draw::{Stream, dice};
 use super::enforcement::{Change, Enforcement, greater};
-use super::live::{KnownStatements, Viewer, in_force, own, viewers};
+use super::live::{KnownStatements, Viewer, own, viewers};
 use super::plan::Plan;
 use super::stories::{LockOrigin, Stories, Story};
 use super::world::{ReceiptViews, World};
@@ -52,7 +52,7 @@ enum Event {
 }
 
 /// One platform and the borrower.
-struct Seat<'a> {
+struct Seat {
     enforcement: Enforcement,
     /// The measure in force by its decision, over time.
     decided: Vec<Change>,
@@ -64,9 +64,7 @@ struct Seat<'a> {
     put: Vec<Change>,
     /// By which decision it did so last.
     put_by: usize,
-    own: &'a [Change],
-    /// What would be decided if receipts counted for nothing.
-    alone: &'a [Change],
+    own: Vec<Change>,
     /// The lock that it has in force.
     lock: Option<usize>,
     /// What its last receipt said, and when.
@@ -91,21 +89,14 @@ pub(super) struct ReceiptSent {
     lock: Option<usize>,
 }
 
-/// When a platform that hears a receipt asks the engine.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Evaluation {
-    /// Where the receipt can change its decision.
-    WhereItMatters,
-    /// Always: what the former is held against.
-    #[cfg(test)]
-    Always,
-}
-
 struct Table<'a> {
-    asking: Evaluation,
+    /// Whether a platform asks the engine at every receipt, even if that cannot change its decision. Tests compare both.
+    asks_always: bool,
     world: &'a World<'a>,
     eyes: &'a ReceiptViews,
     plan: &'a Plan,
+    /// What would be decided if receipts counted for nothing.
+    viewers: Vec<Viewer>,
     known: KnownStatements,
     /// What is known of the plan, with the receipts that have arrived.
     evidence: Evidence,
@@ -115,7 +106,7 @@ struct Table<'a> {
     taken: &'a UsedInstants,
     /// Every lock so far, in order, and whose it is.
     locks: Vec<(u32, LockOrigin)>,
-    seats: Vec<Seat<'a>>,
+    seats: Vec<Seat>,
     queue: BinaryHeap<Reverse<(Time, Event)>>,
 }
 
@@ -130,21 +121,9 @@ pub(super) fn stories(
     world: &World<'_>,
     eyes: &ReceiptViews,
     plan: &Plan,
-    own: &[(u32, Vec<Change>)],
-    viewers: &[Viewer],
-    alone: &[Vec<Change>],
 ) -> Result<Stories, NoConvergence> {
-    let alone = alone_of(world, viewers, alone);
     let taken = said_by(plan);
-    let mut table = Table::new(
-        Evaluation::WhereItMatters,
-        world,
-        eyes,
-        plan,
-        own,
-        &alone,
-        &taken,
-    );
+    let mut table = Table::new(world, eyes, plan, &taken);
     table.play()?;
     Ok(table.told())
 }
@@ -160,27 +139,10 @@ pub(super) fn decisions(
     plan: &Plan,
     taken: &UsedInstants,
 ) -> Result<(Vec<Vec<Change>>, Vec<ReceiptSent>), NoConvergence> {
-    let viewers = viewers(world, plan);
-    let alone = in_force(world, plan, &viewers);
-    let own = own(world, plan);
-    let alone = alone_of(world, &viewers, &alone);
-    let mut table = Table::new(
-        Evaluation::WhereItMatters,
-        world,
-        eyes,
-        plan,
-        &own,
-        &alone,
-        taken,
-    );
+    let mut table = Table::new(world, eyes, plan, taken);
     table.play()?;
-    let Table {
-        seats, receipts, ..
-    } = table;
-    Ok((
-        seats.into_iter().map(|seat| seat.decided).collect(),
-        receipts,
-    ))
+    let decided = table.seats.into_iter().map(|seat| seat.decided);
+    Ok((decided.collect(), table.receipts))
 }
 
 /// When platforms speak in a plan.
@@ -191,56 +153,33 @@ fn said_by(plan: &Plan) -> UsedInstants {
         .collect()
 }
 
-/// What would be decided by each platform if receipts counted for nothing.
-pub(super) fn alone_of<'a>(
-    world: &World<'_>,
-    viewers: &[Viewer],
-    alone: &'a [Vec<Change>],
-) -> Vec<&'a [Change]> {
-    let of = |platform: u32| {
-        let mine = |viewer: &Viewer| {
-            viewer.alone == Some(platform)
-                || (viewer.alone.is_none() && viewer.kind == world.kind_of[platform as usize])
-        };
-        viewers
-            .iter()
-            .rposition(mine)
-            .map_or(&[][..], |index| &alone[index])
-    };
-    (0..world.scenario.platforms.count).map(of).collect()
-}
-
 impl<'a> Table<'a> {
     fn new(
-        asking: Evaluation,
         world: &'a World<'a>,
         eyes: &'a ReceiptViews,
         plan: &'a Plan,
-        own: &'a [(u32, Vec<Change>)],
-        alone: &[&'a [Change]],
         taken: &'a UsedInstants,
     ) -> Self {
         let mut queue = BinaryHeap::new();
-        let mut seats: Vec<Seat<'a>> = (0..world.scenario.platforms.count)
-            .zip(alone)
-            .map(|(platform, alone)| Seat::new(world.seed, plan.borrower, platform, alone))
+        let mut seats: Vec<Seat> = (0..world.scenario.platforms.count)
+            .map(|platform| Seat::new(world.seed, plan.borrower, platform))
             .collect();
-
-        for (platform, changes) in own {
-            seats[*platform as usize].own = changes;
-            for change in changes {
-                queue.push(Reverse((change.at, Event::Own(*platform))));
+        for (platform, changes) in own(world, plan) {
+            for change in &changes {
+                queue.push(Reverse((change.at, Event::Own(platform))));
             }
+            seats[platform as usize].own = changes;
         }
         for at in crowd::ends(world, plan) {
             queue.push(Reverse((at, Event::Ends)));
         }
 
         Self {
-            asking,
+            asks_always: false,
             world,
             eyes,
             plan,
+            viewers: viewers(world, plan),
             known: KnownStatements::nothing(plan),
             evidence: Evidence::default(),
             ids: Ids::default(),
@@ -257,33 +196,28 @@ impl<'a> Table<'a> {
         loop {
             let planned = self.known.next(self.plan);
             let queued = self.queue.peek().map(|Reverse((at, _))| *at);
-            let Some(now) = planned.into_iter().chain(queued).min() else {
-                break;
-            };
-            if now > end {
-                break;
+            match planned.into_iter().chain(queued).min() {
+                Some(now) if now <= end => self.instant(now)?,
+                _ => return Ok(()),
             }
-            self.instant(now)?;
         }
-        Ok(())
     }
 
     /// Everything that happens at one instant: first all that platforms learn, then what they decide,
     /// then what they do.
     fn instant(&mut self, now: Time) -> Result<(), NoConvergence> {
-        let mut deciding: BTreeSet<u32> = BTreeSet::new();
-        let mut acting: BTreeSet<u32> = BTreeSet::new();
-        let mut hearing: BTreeSet<u32> = BTreeSet::new();
+        let mut deciding = BTreeSet::new();
+        let mut acting = BTreeSet::new();
+        let mut hearing = BTreeSet::new();
         let all = 0..self.world.scenario.platforms.count;
         if self.known.advance(self.plan, now) {
             self.learn();
             deciding.extend(all.clone());
         }
 
-        while let Some(Reverse((at, event))) = self.queue.peek().copied() {
-            if at > now {
-                break;
-            }
+        while let Some(Reverse((at, event))) = self.queue.peek().copied()
+            && at <= now
+        {
             self.queue.pop();
             match event {
                 Event::Arrives(index) => {
@@ -322,12 +256,12 @@ impl<'a> Table<'a> {
         let mut alike: BTreeMap<Vec<Change>, (u32, usize)> = BTreeMap::new();
         for (platform, seat) in (0u32..).zip(self.seats) {
             alike.entry(seat.decided).or_insert((platform, 0)).1 += 1;
-            let done = greater(&seat.put, seat.own);
+            let done = greater(&seat.put, &seat.own);
             if done.is_empty() {
                 continue;
             }
             let its = self.locks.iter().filter(|(whose, _)| *whose == platform);
-            let begun = Some(its.map(|(_, begun)| *begun).collect());
+            let begun = its.map(|(_, begun)| *begun).collect();
             stories.platforms.push(Story {
                 platform,
                 done,
@@ -343,8 +277,8 @@ impl<'a> Table<'a> {
     }
 }
 
-impl<'a> Seat<'a> {
-    fn new(seed: u64, borrower: u32, platform: u32, alone: &'a [Change]) -> Self {
+impl Seat {
+    fn new(seed: u64, borrower: u32, platform: u32) -> Self {
         Self {
             enforcement: Enforcement::new(seed, borrower, platform),
             decided: Vec::new(),
@@ -352,18 +286,12 @@ impl<'a> Seat<'a> {
             ground: Vec::new(),
             put: Vec::new(),
             put_by: 0,
-            own: &[],
-            alone,
+            own: Vec::new(),
             lock: None,
             receipted: (Time::MIN, Measure::None),
             met: Vec::new(),
             settles: Time::MIN,
-            dice: dice(
-                seed,
-                Stream::Receipts,
-                u64::from(borrower),
-                u64::from(platform),
-            ),
+            dice: dice(seed, Stream::Receipts, borrower.into(), platform.into()),
         }
     }
 }

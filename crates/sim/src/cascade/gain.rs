@@ -98,7 +98,7 @@ impl GainTally {
         course: Course,
         loans: &LoanTally,
     ) -> Self {
-        let mut plan = Plan::new(applicant.borrower, Vec::new());
+        let mut plan = Plan::new(applicant.borrower);
         plan.answered.push((applicant, course));
         Self::of(world, &plan, &Stories::nothing(), loans)
     }

@@ -9,7 +9,7 @@ use super::loan_tally::LoanTally;
 use super::plan::Plan;
 use super::scenario::Scenario;
 use super::stories::{Stories, gravest};
-use super::tally::{Tally, has_flagged, spans};
+use super::tally::{Tally, has_flagged, micros, spans};
 
 /// The figures of a run. Times are in µs.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -118,7 +118,6 @@ impl Harm {
         harm.elsewhere[usize::from(elsewhere.number())][usize::from(deserved < elsewhere)] += 1;
 
         if let Some((locked, lifted)) = wrongful {
-            let micros = |from: Time, until: Time| until.since(from).micros().unsigned_abs();
             let rules = &scenario.policies.at(locked).activities;
             let is_evidence = |statement: &Statement| match statement {
                 Statement::Activity(activity) => rules

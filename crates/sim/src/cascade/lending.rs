@@ -7,7 +7,8 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use interlock_record::{ActivityKind, IdType, Measure, Position, Span, Time};
 use interlock_rules::evidence::{Activity, assemble};
-use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_rules::timeline::Perspective;
+use itertools::Itertools as _;
 
 use super::applications::{Applicant, Application, RequestKind};
 use super::enforcement::{measure_at, without_person};
@@ -104,13 +105,8 @@ struct Lending<'a> {
 }
 
 impl Course {
-    /// What comes of somebody's applications where lenders know so much.
-    pub(super) fn of(world: &World<'_>, applicant: &Applicant, scope: EvidenceScope) -> Self {
-        Self::amid(&[], world, applicant, scope)
-    }
-
-    /// As [`Self::of`], for a borrower about whom `acts` are published too.
-    pub(super) fn amid(
+    /// What comes of somebody's applications where lenders know so much, and `acts` are published too.
+    pub(super) fn of(
         acts: &[Act],
         world: &World<'_>,
         applicant: &Applicant,
@@ -255,9 +251,8 @@ impl Lending<'_> {
             self.then(now, Event::Takes(index));
         } else if self.open == 0 {
             // Whoever wants fewer loans than it asks for compares the offers once it has them all.
-            let mut offers: Vec<usize> = self.applicant.new_loans().collect();
-            offers.sort_by_key(|index| self.applicant.applications[*index].rank);
-            self.compared = offers.into();
+            let rank = |index: &usize| self.applicant.applications[*index].rank;
+            self.compared = self.applicant.new_loans().sorted_by_key(rank).collect();
             self.then(now, Event::TakesNext);
         }
     }
@@ -415,15 +410,10 @@ impl Lending<'_> {
             ),
             None => (Perspective::Consortium, Measure::None),
         };
-        let setting = EvaluationContext {
-            policies,
-            members: &self.world.all,
-            view,
-        };
-        without_person(
-            policies.at(now),
-            timeline(&setting, &evidence).announced(now),
-        )
-        .max(own)
+        let announced = self
+            .world
+            .timeline(policies, view, &evidence)
+            .announced(now);
+        without_person(policies.at(now), announced).max(own)
     }
 }

@@ -2,12 +2,12 @@
 //! by the engine, with the platform's policy.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{Statement, Time};
 use interlock_rules::evidence::{Evidence, Hold, PositionedStatement, assemble};
-use interlock_rules::policy::Schedule;
-use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, timeline};
+use interlock_rules::timeline::Perspective;
+use itertools::Itertools as _;
 
 use super::enforcement::{Change, push};
 use super::plan::{Act, Plan};
@@ -23,6 +23,8 @@ pub(super) struct Viewer {
     pub view: Perspective,
     /// Which platform it is, where it stands alone.
     pub alone: Option<u32>,
+    /// The measures in force for them over time, if receipts count for nothing.
+    pub changes: Vec<Change>,
 }
 
 /// What is known at some instant, in the order of statements.
@@ -47,8 +49,11 @@ impl EvidenceScope {
 impl KnownStatements {
     /// Nothing has arrived.
     pub(super) fn nothing(plan: &Plan) -> Self {
-        let mut waiting: Vec<usize> = (0..plan.acts.len()).collect();
-        waiting.sort_by_key(|index| std::cmp::Reverse((plan.acts[*index].arrives, *index)));
+        let indexes = 0..plan.acts.len();
+        let waiting = indexes
+            .sorted_by_key(|index| plan.acts[*index].arrives)
+            .rev()
+            .collect();
         Self {
             placed: Vec::with_capacity(plan.acts.len()),
             waiting,
@@ -63,12 +68,8 @@ impl KnownStatements {
     /// Takes in what has arrived at `now`; says whether anything has.
     pub(super) fn advance(&mut self, plan: &Plan, now: Time) -> bool {
         let before = self.waiting.len();
-        while let Some(index) = self.waiting.last().copied() {
+        while let Some(index) = self.waiting.pop_if(|it| plan.acts[*it].arrives <= now) {
             let act = &plan.acts[index];
-            if act.arrives > now {
-                break;
-            }
-            self.waiting.pop();
             let place = self
                 .placed
                 .partition_point(|other| other.position < act.placed.position);
@@ -88,6 +89,7 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
             kind,
             view: Perspective::Consortium,
             alone: None,
+            changes: Vec::new(),
         })
         .collect();
     let private: BTreeSet<u32> = plan
@@ -109,79 +111,65 @@ pub(super) fn viewers(world: &World<'_>, plan: &Plan) -> Vec<Viewer> {
             kind,
             view,
             alone: Some(platform),
+            changes: Vec::new(),
         });
     }
+
+    decide(world, plan, &mut viewers);
     viewers
 }
 
-/// The measures in force for each viewer over time, if receipts count for nothing.
-pub(super) fn in_force(world: &World<'_>, plan: &Plan, viewers: &[Viewer]) -> Vec<Vec<Change>> {
+/// The measures in force by a platform's decisions, if receipts count for nothing.
+pub(super) fn decided_by<'a>(
+    world: &World<'_>,
+    viewers: &'a [Viewer],
+    platform: u32,
+) -> &'a [Change] {
+    let kind = world.kind_of[platform as usize];
+    let is_its =
+        |viewer: &&Viewer| viewer.kind == kind && viewer.alone.is_none_or(|it| it == platform);
+    // Those that stand alone come last.
+    viewers
+        .iter()
+        .rfind(is_its)
+        .map_or(&[], |viewer| &viewer.changes)
+}
+
+/// Fills in the changes of each viewer.
+fn decide(world: &World<'_>, plan: &Plan, viewers: &mut [Viewer]) {
     let end = world.scenario.end();
-    let mut changes = vec![Vec::new(); viewers.len()];
     let mut known = KnownStatements::nothing(plan);
     while let Some(now) = known.next(plan).filter(|now| *now <= end) {
         known.advance(plan, now);
-        let until = known.next(plan).unwrap_or(Time::MAX);
+        let until = known.next(plan).map_or(end, |next| next.min(end));
         let (all, _) = assemble(&known.placed);
-        for (viewer, changes) in viewers.iter().zip(&mut changes) {
-            let schedule = &world.kinds[viewer.kind].schedule;
-            let setting = EvaluationContext {
-                policies: schedule,
-                members: &world.all,
-                view: viewer.view,
-            };
-            let evidence = world
-                .scenario
-                .scope
-                .select(viewer.view, Cow::Borrowed(&all));
-            let timeline = timeline(&setting, &evidence);
-            within(&timeline, schedule, (now, until.min(end)), changes);
-        }
-    }
-    changes
-}
 
-/// Adds what is in force from `now` until the other instant, exclusive.
-fn within(
-    timeline: &Timeline,
-    schedule: &Schedule,
-    (now, until): (Time, Time),
-    changes: &mut Vec<Change>,
-) {
-    if timeline.transitions.is_empty() {
-        push(
+        for Viewer {
+            kind,
+            view,
             changes,
-            Change {
-                at: now,
-                measure: interlock_record::Measure::None,
-            },
-        );
-        return;
-    }
-    push(
-        changes,
-        Change {
-            at: now,
-            measure: timeline.effective(schedule, now),
-        },
-    );
-    for (at, measure) in timeline.effective_changes(schedule) {
-        if now < at && at < until {
-            push(changes, Change { at, measure });
+            ..
+        } in &mut *viewers
+        {
+            let schedule = &world.kinds[*kind].schedule;
+            let evidence = world.scenario.scope.select(*view, Cow::Borrowed(&all));
+            let timeline = world.timeline(schedule, *view, &evidence);
+
+            let measure = timeline.effective(schedule, now);
+            push(changes, Change { at: now, measure });
+            for (at, measure) in timeline.effective_changes(schedule) {
+                if now < at && at < until {
+                    push(changes, Change { at, measure });
+                }
+            }
         }
     }
 }
 
 /// What each platform that flagged the borrower does on the ground of its own flags, held or not.
-pub(super) fn own(world: &World<'_>, plan: &Plan) -> Vec<(u32, Vec<Change>)> {
-    let mut platforms: Vec<u32> = plan
-        .acts
-        .iter()
-        .filter(|act| is_first_hand(act))
-        .map(|act| act.platform)
-        .collect();
-    platforms.sort_unstable();
-    platforms.dedup();
+pub(super) fn own(world: &World<'_>, plan: &Plan) -> BTreeMap<u32, Vec<Change>> {
+    let flags = plan.acts.iter().filter(|act| is_first_hand(act));
+    let platforms: BTreeSet<u32> = flags.map(|act| act.platform).collect();
     platforms
         .into_iter()
         .map(|it| (it, own_changes(world, &plan.acts, it)))
@@ -207,12 +195,7 @@ pub(super) fn own_changes(world: &World<'_>, acts: &[Act], platform: u32) -> Vec
     for flag in &mut evidence.flags {
         flag.hold = Hold::Free;
     }
-    let setting = EvaluationContext {
-        policies: &world.own,
-        members: &world.all,
-        view,
-    };
-    let timeline = timeline(&setting, &evidence);
+    let timeline = world.timeline(&world.own, view, &evidence);
     let end = world.scenario.end();
     let changes = timeline.transitions.iter().filter(|step| step.at <= end);
     changes

@@ -46,12 +46,13 @@ pub use feedback::{MAX_RECEIPTS_PER_PLATFORM, NoConvergence};
 pub use gain::GainTally;
 pub use harm::{Example, Harm};
 pub use loan_tally::{LoanTally, RegularTally};
-pub use plan::{Act, Arrears, Draw, FlagTruth, Plan, Rightness, Truth, tag};
+pub use plan::{Act, Arrears, Draw, FlagTruth, Plan, Truth, tag};
 pub use play::{Announced, Answer, Decided, Line, Play};
 pub use points::{Point, best, points};
 pub use row::{
     Column, NET, Value, all_columns, column, columns, known_columns, row_columns, scenario_columns,
 };
+
 pub use run::{Logged, Run, RunError, Runs, SweepError, SweepRows, sweep as run_sweep};
 pub use scenario::{Scenario, Topic};
 pub(crate) use shipped::SAMPLE_POLICY;

@@ -5,6 +5,8 @@ mod parquet;
 
 use std::io::{self, Read, Write};
 
+use itertools::Itertools as _;
+
 use super::row::{Column, Value, column, columns, row_columns};
 use super::run::Run;
 use super::scenario::{Scenario, Setting, Topic};
@@ -135,8 +137,7 @@ pub fn write_rows(rows: &[Row], to: impl Write) -> Result<(), BadRows> {
 pub fn write_header(columns: &[&Column], keys: &[&str], to: impl Write) -> Result<(), BadRows> {
     let mut csv = csv::Writer::from_writer(to);
     csv.write_record(header(columns, keys))?;
-    csv.flush()?;
-    Ok(())
+    Ok(csv.flush()?)
 }
 
 /// Reads rows from CSV.
@@ -146,11 +147,10 @@ pub fn write_header(columns: &[&Column], keys: &[&str], to: impl Write) -> Resul
 pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
     let mut csv = csv::Reader::from_reader(from.take(MAX_HEADER_BYTES));
     let found: Vec<String> = csv.headers()?.iter().map(ToOwned::to_owned).collect();
-    let keys: Vec<String> = found
+    let keys = found
         .iter()
-        .filter_map(|name| name.strip_prefix(SETTING_PREFIX).map(ToOwned::to_owned))
-        .collect();
-    let keys_ref: Vec<&str> = keys.iter().map(String::as_str).collect();
+        .filter_map(|name| name.strip_prefix(SETTING_PREFIX))
+        .collect_vec();
     let start = FIRST_COLUMNS.len() + keys.len();
     let named: Vec<_> = found
         .iter()
@@ -163,9 +163,9 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
         .into_iter()
         .find(|it| named.starts_with(&basic(*it)));
     let topic = match topic {
-        Some(topic) if header(&named, &keys_ref) == found => topic,
+        Some(topic) if header(&named, &keys) == found => topic,
         _ => {
-            let expected = header(&basic(Topic::Locks), &keys_ref).join(",");
+            let expected = header(&basic(Topic::Locks), &keys).join(",");
             let got = found.join(",").chars().take(MAX_QUOTED_CHARS).collect();
             return Err(BadRows::Line {
                 line: 1,
@@ -188,7 +188,7 @@ pub fn read_rows(from: impl Read) -> Result<Vec<Row>, BadRows> {
             };
 
             let settings = keys.iter().enumerate().map(|(index, key)| Setting {
-                key: key.clone(),
+                key: (*key).to_owned(),
                 value: field(FIRST_COLUMNS.len() + index).to_owned(),
             });
             let values = (0..named.len()).map(|index| {

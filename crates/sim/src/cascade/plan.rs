@@ -13,10 +13,10 @@ use interlock_record::{
 use interlock_rules::evidence::PositionedStatement;
 
 use super::applications::Applicant;
-use super::draw::{Stream, dice, happens};
+use super::draw::{Stream, dice};
 use super::held::HeldStatements;
 use super::lending::Course;
-use super::scenario::{Cause, Lenders, Observers, Platforms, Releases, Scenario, Sizes};
+use super::scenario::{Breaker, Cause, Lenders, Observers, Platforms, Releases, Scenario, Sizes};
 use super::world::World;
 use interlock_trials::dice::Dice;
 
@@ -26,7 +26,7 @@ pub(super) const FEED: FeedNumber = FeedNumber(1);
 const MOST_REDRAWS: u32 = 32;
 
 /// What is said about one borrower, and what is true of it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Plan {
     /// The borrower's number.
     pub borrower: u32,
@@ -80,19 +80,10 @@ pub struct Arrears {
 pub struct FlagTruth {
     /// Which of the scenario's causes it comes from.
     pub cause: u32,
-    /// Whether its platform did no more than the borrower deserved.
-    pub rightness: Rightness,
+    /// Whether its platform did more than the borrower deserved.
+    pub is_mistaken: bool,
     /// When its platform takes it back: withdraws or recalls it, or says that an objection is right.
     pub taken_back: Option<Time>,
-}
-
-/// Whether a flag says no more than the borrower deserves.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Rightness {
-    /// It does not.
-    Right,
-    /// It does.
-    Mistaken,
 }
 
 /// For a time, a borrower deserves a measure.
@@ -117,38 +108,56 @@ pub struct Draw {
     pub amount: u64,
 }
 
-impl Plan {
-    /// The plan for one borrower. `members` are the platforms' names, `held` says what the breaker
-    /// holds.
-    pub(super) fn of(
-        scenario: &Scenario,
-        members: &[MemberId],
-        seed: u64,
-        borrower: u32,
-        held: &HeldStatements,
+impl Act {
+    fn new(
+        platform: u32,
+        id: StatementId,
+        position: Position,
+        arrives: Time,
+        statement: Statement,
     ) -> Self {
-        let lenders = lenders(scenario, seed, borrower);
-        let mut script = Script {
-            scenario,
-            members,
-            seed,
-            borrower,
-            asked: Vec::new(),
-            unused_ordinals: 0,
-            plan: Self::new(borrower, lenders),
+        let placed = PositionedStatement {
+            position,
+            id,
+            statement,
+            held: false,
         };
+        Self {
+            placed,
+            platform,
+            arrives,
+            flag: None,
+            is_caused: false,
+        }
+    }
+}
+
+impl Plan {
+    /// The plan for one borrower. `held` says what the breaker holds.
+    pub(super) fn of(world: &World<'_>, borrower: u32, held: &HeldStatements) -> Self {
+        let World { scenario, seed, .. } = *world;
+        let plan = Self {
+            lenders: lenders(scenario, seed, borrower),
+            ..Self::new(borrower)
+        };
+        let mut script = Script::new(world, plan);
+
         for (number, cause) in (0u32..).zip(&scenario.causes) {
-            let mut dice = dice(seed, Stream::Cause, u64::from(borrower), u64::from(number));
+            let mut dice = dice(seed, Stream::Cause, borrower.into(), number.into());
             script.play(number, cause, &mut dice);
         }
-        held.mark(borrower, &mut script.plan.acts);
+
+        held.mark(&mut script.plan.acts);
         if let Some(breaker) = &scenario.platforms.breaker
             && breaker.releases != Releases::None
         {
-            let mut dice = dice(seed, Stream::Releases, u64::from(borrower), 0);
-            script.release(breaker.releases, &mut dice);
+            script.release(
+                breaker,
+                &mut dice(seed, Stream::Releases, borrower.into(), 0),
+            );
         }
-        script.finish()
+        script.plan.end_at(scenario.end());
+        script.plan
     }
 
     /// The plan with these arrears too, which the lenders in `creditors` report as `cause` says.
@@ -158,21 +167,14 @@ impl Plan {
         (cause, arrears): (&Cause, Arrears),
         creditors: &[u32],
     ) -> Self {
-        let mut script = Script {
-            scenario: world.scenario,
-            members: &world.members,
-            seed: world.seed,
-            borrower: self.borrower,
-            asked: Vec::new(),
-            unused_ordinals: self.next_ordinal() as usize - self.acts.len(),
-            plan: self.clone(),
-        };
+        let mut script = Script::new(world, self.clone());
         script.fall_behind(cause, arrears, creditors);
         for act in &mut script.plan.acts[self.acts.len()..] {
             act.is_caused = true;
         }
         script.plan.arrears.push(arrears);
-        script.finish()
+        script.plan.end_at(world.scenario.end());
+        script.plan
     }
 
     /// The ordinal after those of all its statements.
@@ -181,19 +183,17 @@ impl Plan {
         ordinals.max().unwrap_or(0)
     }
 
-    pub(super) const fn new(borrower: u32, lenders: Vec<u32>) -> Self {
+    pub(super) fn new(borrower: u32) -> Self {
         Self {
             borrower,
-            lenders,
-            acts: Vec::new(),
-            truths: Vec::new(),
-            draws: Vec::new(),
-            arrears: Vec::new(),
-            needs_ppm: 0,
-            applicants: Vec::new(),
-            answered: Vec::new(),
-            defaults_anyway: false,
+            ..Self::default()
         }
+    }
+
+    /// Leaves out the statements after `end`, and puts the others in order.
+    pub(super) fn end_at(&mut self, end: Time) {
+        self.acts.retain(|act| act.placed.position.time <= end);
+        self.acts.sort_by_key(|act| act.placed.position);
     }
 
     /// Whether nothing is said about the borrower, and it applies nowhere.
@@ -215,7 +215,7 @@ impl Plan {
     /// When the last mistaken flag is retracted; `None` if there is none, or if one stays.
     pub fn retracted_at(&self) -> Option<Time> {
         let flags = self.flags().map(|(_, truth)| truth);
-        let mistaken = flags.filter(|it| it.rightness == Rightness::Mistaken);
+        let mistaken = flags.filter(|it| it.is_mistaken);
         let ends: Option<Vec<Time>> = mistaken.map(|it| it.taken_back).collect();
         ends?.into_iter().max()
     }
@@ -265,13 +265,11 @@ pub(super) fn statement_id(borrower: u32, ordinal: u32) -> StatementId {
 
 /// Whose `ordinal`-th statement an id is: borrower and ordinal.
 pub(super) fn place(id: &StatementId) -> (u32, u32) {
-    let number = |from: usize| {
-        let bytes = &id.0[from..from + 4];
-        bytes
-            .iter()
-            .fold(0, |number, byte| number << 8 | u32::from(*byte))
-    };
-    (number(24), number(28))
+    let (numbers, _) = id.0.as_chunks();
+    (
+        u32::from_be_bytes(numbers[6]),
+        u32::from_be_bytes(numbers[7]),
+    )
 }
 
 /// The lenders of a borrower, all different.
@@ -287,42 +285,29 @@ fn lenders(scenario: &Scenario, seed: u64, borrower: u32) -> Vec<u32> {
 
 /// So many lenders, all different.
 pub(super) fn different_lenders(all: &Platforms, count: u64, dice: &mut Dice) -> Vec<u32> {
-    let Platforms {
-        count: platforms,
-        sizes,
-        ..
-    } = *all;
-    let mut lenders: Vec<u32> = Vec::new();
+    let mut lenders = Vec::new();
     for _ in 0..count {
-        let mut lender = lender(sizes, platforms, dice);
+        let mut drawn = lender(all, dice);
         let mut redraws = 0;
-        while lenders.contains(&lender) {
+        while lenders.contains(&drawn) {
             redraws += 1;
-            lender = if redraws < MOST_REDRAWS {
-                self::lender(sizes, platforms, dice)
+            drawn = if redraws < MOST_REDRAWS {
+                lender(all, dice)
             } else {
-                (lender + 1) % platforms
+                (drawn + 1) % all.count
             };
         }
-        lenders.push(lender);
+        lenders.push(drawn);
     }
     lenders
 }
 
-fn lender(sizes: Sizes, platforms: u32, dice: &mut Dice) -> u32 {
-    let platforms = u64::from(platforms);
-    let even = dice.below(platforms);
-    let drawn = match sizes {
-        Sizes::Equal => even,
-        Sizes::Zipf => {
-            // Refused with a chance of k in k + 1: what is left has the weight 1 / (k + 1).
-            let mut drawn = even;
-            while dice.below(drawn + 1) != 0 {
-                drawn = dice.below(platforms);
-            }
-            drawn
-        }
-    };
+fn lender(all: &Platforms, dice: &mut Dice) -> u32 {
+    let mut drawn = dice.below(all.count.into());
+    // Refused with a chance of k in k + 1: what is left has the weight 1 / (k + 1).
+    while all.sizes == Sizes::Zipf && dice.below(drawn + 1) != 0 {
+        drawn = dice.below(all.count.into());
+    }
     u32::try_from(drawn).unwrap_or(0)
 }
 
@@ -334,19 +319,23 @@ struct Script<'a> {
     borrower: u32,
     /// The platforms at which the borrower applies in the current cause, and when.
     asked: Vec<(u32, Time)>,
-    /// How many statements the plan has lost because they came after the scenario's end.
+    /// How many ordinals the plan has skipped, because their statements came after the scenario's end.
     unused_ordinals: usize,
     plan: Plan,
 }
 
-impl Script<'_> {
-    /// The plan with its statements up to the scenario's end, in their order.
-    fn finish(self) -> Plan {
-        let end = self.scenario.end();
-        let mut plan = self.plan;
-        plan.acts.retain(|act| act.placed.position.time <= end);
-        plan.acts.sort_by_key(|act| act.placed.position);
-        plan
+impl<'a> Script<'a> {
+    /// A script that continues `plan`.
+    fn new(world: &'a World<'a>, plan: Plan) -> Self {
+        Self {
+            scenario: world.scenario,
+            members: &world.members,
+            seed: world.seed,
+            borrower: plan.borrower,
+            asked: Vec::new(),
+            unused_ordinals: plan.next_ordinal() as usize - plan.acts.len(),
+            plan,
+        }
     }
 
     /// Adds what a platform says; returns its index and id.
@@ -369,19 +358,9 @@ impl Script<'_> {
             index: 0,
         };
         let arrives = time.plus(self.scenario.delays.of(platform).gossip.draw(dice));
-        let placed = PositionedStatement {
-            position,
-            id,
-            statement,
-            held: false,
-        };
-        self.plan.acts.push(Act {
-            placed,
-            platform,
-            arrives,
-            flag: None,
-            is_caused: false,
-        });
+        self.plan
+            .acts
+            .push(Act::new(platform, id, position, arrives, statement));
         (index, id)
     }
 
@@ -408,16 +387,12 @@ impl Script<'_> {
     }
 
     /// Releases held records, as other groups do.
-    fn release(&mut self, which: Releases, dice: &mut Dice) {
-        let Some(breaker) = &self.scenario.platforms.breaker else {
-            return;
-        };
-
+    fn release(&mut self, breaker: &Breaker, dice: &mut Dice) {
         let held: Vec<(Position, u32)> = self
             .plan
             .flags()
             .filter(|(act, _)| act.placed.held)
-            .filter(|(_, truth)| which == Releases::All || truth.rightness == Rightness::Right)
+            .filter(|(_, truth)| breaker.releases == Releases::All || !truth.is_mistaken)
             .map(|(act, _)| (act.placed.position, act.platform))
             .collect();
 
@@ -446,14 +421,5 @@ impl Script<'_> {
                 }
             }
         }
-    }
-}
-
-impl Cause {
-    /// Whether it befalls a borrower with these lenders.
-    fn befalls(&self, lenders: &[u32], dice: &mut Dice) -> bool {
-        self.customers_of
-            .is_none_or(|platform| lenders.contains(&platform))
-            && happens(dice, self.share_ppm)
     }
 }

@@ -12,12 +12,12 @@ mod overlays;
 
 use interlock_record::{Measure, Receipt, Span, Statement, StatementId, Time};
 use interlock_rules::evidence::{PositionedStatement, assemble};
-use interlock_rules::policy::{Confirm, Policy};
-use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_rules::timeline::Perspective;
+use itertools::Itertools as _;
 
 use super::enforcement::{Change, measure_after, push, without_person};
 use super::feedback::{self, ReceiptSent, UsedInstants};
-use super::live::{in_force, viewers};
+use super::live::{decided_by, viewers};
 use super::plan::{Plan, place, statement_id, tag};
 use super::run::{RunError, planned};
 use super::scenario::{Scenario, Spread};
@@ -111,30 +111,25 @@ impl Play {
         let mut answers = Vec::new();
         for plan in &plans {
             let (platforms, receipts) = platforms(&world, plan, &taken)?;
-            taken.extend(
-                receipts
-                    .iter()
-                    .map(|said| (said.platform, said.position.time)),
-            );
-            let receipts: Vec<(u32, PositionedStatement)> = (0u32..)
-                .zip(&receipts)
-                .map(|(index, said)| placed(plan, index, said))
-                .collect();
-            decided.push(Decided::of(
-                &world,
-                plan,
-                &receipts,
-                platforms,
-                &mut answers,
-            ));
-            lines.extend(receipts.into_iter().map(|(platform, receipt)| Line {
-                at: receipt.position.time,
-                platform,
-                id: receipt.id,
-                statement: receipt.statement,
-                held: false,
-                releases: None,
-            }));
+
+            let mut said = plan.acts.iter().map(|act| act.placed.clone()).collect_vec();
+            for (index, receipt) in (0..).zip(receipts) {
+                let platform = receipt.platform;
+                let placed = placed(plan, index, receipt);
+                taken.insert((platform, placed.position.time));
+                lines.push(Line {
+                    at: placed.position.time,
+                    platform,
+                    id: placed.id,
+                    statement: placed.statement.clone(),
+                    held: false,
+                    releases: None,
+                });
+                said.push(placed);
+            }
+            said.sort_by_key(|placed| placed.position);
+
+            decided.push(Decided::of(&world, plan, &said, platforms, &mut answers));
         }
 
         lines.sort_by_key(|line| line.at);
@@ -186,64 +181,42 @@ fn platforms(
         return Ok(feedback::decisions(world, eyes, plan, taken)?);
     }
     let viewers = viewers(world, plan);
-    let mut platforms = vec![Vec::new(); world.members.len()];
-    for (viewer, changes) in viewers.iter().zip(in_force(world, plan, &viewers)) {
-        // Those that stand alone come last, and take the place of what the others decide.
-        let whose = match &viewer.alone {
-            Some(platform) => std::slice::from_ref(platform),
-            None => world.kinds[viewer.kind].platforms.as_slice(),
-        };
-        for platform in whose {
-            platforms[*platform as usize].clone_from(&changes);
-        }
-    }
-    Ok((platforms, Vec::new()))
+    let decided = |platform| decided_by(world, &viewers, platform).to_vec();
+    let platforms = 0..world.scenario.platforms.count;
+    Ok((platforms.map(decided).collect(), Vec::new()))
 }
 
 /// A receipt as a statement of the plan; `index` counts them.
-fn placed(plan: &Plan, index: u32, said: &ReceiptSent) -> (u32, PositionedStatement) {
+fn placed(plan: &Plan, index: u32, said: ReceiptSent) -> PositionedStatement {
     let receipt = Receipt {
         subject: tag(plan.borrower),
         measure: said.measure,
-        caused_by: said.flags.clone(),
+        caused_by: said.flags,
     };
     // Plans number what is in them from 0, and have far fewer statements than that.
     let id = statement_id(plan.borrower, u32::MAX - index);
     let statement = Statement::Receipt(receipt);
-    (
-        said.platform,
-        PositionedStatement {
-            position: said.position,
-            id,
-            statement,
-            held: false,
-        },
-    )
+    PositionedStatement {
+        position: said.position,
+        id,
+        statement,
+        held: false,
+    }
 }
 
 impl Decided {
     fn of(
         world: &World<'_>,
         plan: &Plan,
-        receipts: &[(u32, PositionedStatement)],
+        said: &[PositionedStatement],
         platforms: Vec<Vec<Change>>,
         answers: &mut Vec<Answer>,
     ) -> Self {
         let end = world.scenario.end();
-        let acts = plan.acts.iter().map(|act| act.placed.clone());
-        let mut said: Vec<PositionedStatement> = acts
-            .chain(receipts.iter().map(|(_, receipt)| receipt.clone()))
-            .collect();
-        said.sort_by_key(|placed| placed.position);
-        let (evidence, ids) = assemble(&said);
+        let (evidence, ids) = assemble(said);
 
         let policies = &world.scenario.policies;
-        let setting = EvaluationContext {
-            policies,
-            members: &world.all,
-            view: Perspective::Consortium,
-        };
-        let timeline = timeline(&setting, &evidence);
+        let timeline = world.timeline(policies, Perspective::Consortium, &evidence);
 
         let steps = timeline.transitions.iter().filter(|step| step.at <= end);
         let announced = steps.map(|step| Announced {
@@ -259,21 +232,14 @@ impl Decided {
         }
 
         let applied = (0u32..).zip(platforms).map(|(platform, decided)| {
-            let schedule = &world.kind(platform).schedule;
-            let waits = |policy: &Policy| {
-                Measure::ALL
-                    .iter()
-                    .any(|measure| policy.confirm_of(*measure) == Confirm::Manual)
-            };
-            if world.eyes.is_none() && schedule.all().any(waits) {
+            let kind = world.kind(platform);
+            if world.eyes.is_none() && kind.needs_people {
                 let known = (&evidence, &ids);
-                let (applied, given) = answers::applied(world, plan, platform, known);
-                answers.extend(given);
-                return applied;
+                return answers::applied(world, plan, platform, known, answers);
             }
             let mut applied = Vec::new();
             for Change { at, measure } in decided {
-                let measure = without_person(schedule.at(at), measure);
+                let measure = without_person(kind.schedule.at(at), measure);
                 push(&mut applied, Change { at, measure });
             }
             applied

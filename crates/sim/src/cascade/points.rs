@@ -1,5 +1,7 @@
 //! The points of a sweep: rows with the same settings, taken together.
 
+use itertools::Itertools as _;
+
 use super::output::Row;
 use super::row::Column;
 use super::scenario::Setting;
@@ -25,9 +27,19 @@ impl Point {
         self.summaries.get(index)?.as_ref()
     }
 
+    /// The mean of a column.
+    pub fn mean(&self, column: &str) -> Option<f64> {
+        Some(self.summary(column)?.mean.value)
+    }
+
+    /// The value of one of its settings.
+    pub fn setting(&self, key: &str) -> Option<&str> {
+        Some(&self.settings.iter().find(|it| it.key == key)?.value)
+    }
+
     /// Its settings in one line, those whose key `is_told`.
     pub fn label(&self, is_told: impl Fn(&str) -> bool) -> String {
-        let settings = self
+        let mut settings = self
             .settings
             .iter()
             .filter(|setting| is_told(&setting.key))
@@ -35,7 +47,7 @@ impl Point {
                 let short = setting.key.rsplit('.').next().unwrap_or(&setting.key);
                 format!("{short} {}", setting.value)
             });
-        match settings.collect::<Vec<_>>().join(", ") {
+        match settings.join(", ") {
             text if text.is_empty() => "as written".to_owned(),
             text => text,
         }
@@ -44,22 +56,17 @@ impl Point {
 
 /// The points of rows, in the order in which they come first.
 pub fn points(rows: &[Row]) -> Vec<Point> {
-    let mut groups: Vec<(&[Setting], Vec<&Row>)> = Vec::new();
+    let mut groups: Vec<Vec<&Row>> = Vec::new();
     for row in rows {
-        match groups.last_mut() {
-            Some((settings, group)) if *settings == row.settings.as_slice() => group.push(row),
-            _ => match groups
-                .iter_mut()
-                .find(|(settings, _)| *settings == row.settings)
-            {
-                Some((_, group)) => group.push(row),
-                None => groups.push((&row.settings, vec![row])),
-            },
+        // A point's rows usually follow one another.
+        match groups.iter_mut().rfind(|it| it[0].settings == row.settings) {
+            Some(group) => group.push(row),
+            None => groups.push(vec![row]),
         }
     }
     groups
         .into_iter()
-        .map(|(settings, group)| {
+        .map(|group| {
             let column = |index: usize| {
                 let values: Vec<f64> = group
                     .iter()
@@ -70,7 +77,7 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
             let columns = group[0].columns.clone();
             let summaries = (0..columns.len()).map(column).collect();
             Point {
-                settings: settings.to_vec(),
+                settings: group[0].settings.clone(),
                 runs: group.len(),
                 columns,
                 summaries,
@@ -82,20 +89,15 @@ pub fn points(rows: &[Row]) -> Vec<Point> {
 /// Which points are best: no other contains at least as much at no more cost, and is better in one.
 /// `contained` and `wrongful` are the columns that are compared, by their means.
 pub fn best(points: &[Point], contained: &str, wrongful: &str) -> Vec<usize> {
-    let of = |point: &Point| {
-        Some((
-            point.summary(contained)?.mean.value,
-            point.summary(wrongful)?.mean.value,
-        ))
-    };
-    let places: Vec<Option<(f64, f64)>> = points.iter().map(of).collect();
+    let place = |point: &Point| point.mean(contained).zip(point.mean(wrongful));
+    let places = points.iter().map(place).collect_vec();
     let beaten = |(contained, wrongful): (f64, f64)| {
         places.iter().flatten().any(|(more, less)| {
             *more >= contained && *less <= wrongful && (*more > contained || *less < wrongful)
         })
     };
-    let places = places.iter().enumerate();
     places
-        .filter_map(|(index, place)| place.filter(|place| !beaten(*place)).map(|_| index))
+        .iter()
+        .positions(|place| place.is_some_and(|it| !beaten(it)))
         .collect()
 }

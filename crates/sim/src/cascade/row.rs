@@ -1,7 +1,9 @@
 //! The list of figures that rows, sweeps and reports draw on, and how each follows from a run.
 #![allow(clippy::float_arithmetic)]
 
-use super::scenario::{Applicants, Repayment, Scenario, Topic};
+use itertools::Itertools as _;
+
+use super::scenario::{Applicants, Scenario, Topic};
 use super::stats::quantile;
 use super::tally::{DAY_MICROS, Tally};
 
@@ -94,6 +96,18 @@ impl Column {
             events: Some(events),
             ..self
         }
+    }
+
+    /// An amount or a share of losses, which rests on the people with money at risk.
+    const fn of_losses(self) -> Self {
+        self.resting_on(|tally| tally.gain.bad_people)
+            .modelled_if(has_losses)
+    }
+
+    /// An amount or a share of loans that are never repaid, which rests on those who apply for them.
+    const fn of_ring(self) -> Self {
+        self.resting_on(|tally| tally.loans.ring)
+            .modelled_if(has_ring)
     }
 
     const fn modelled_if(self, is_modelled: fn(&Scenario) -> bool) -> Self {
@@ -198,11 +212,11 @@ fn applicants(scenario: &Scenario) -> impl Iterator<Item = &Applicants> {
 }
 
 fn has_ring(scenario: &Scenario) -> bool {
-    applicants(scenario).any(|group| group.repays == Repayment::Never)
+    applicants(scenario).any(|group| group.repays_after.is_none())
 }
 
 fn has_honest_applicants(scenario: &Scenario) -> bool {
-    applicants(scenario).any(|group| group.repays != Repayment::Never)
+    applicants(scenario).any(|group| group.repays_after.is_some())
 }
 
 fn has_losses(scenario: &Scenario) -> bool {
@@ -241,7 +255,10 @@ fn mean_permille(ppm: &[u64]) -> Value {
 
 #[allow(clippy::cast_precision_loss)]
 fn scaled(values: &[u64], q: f64, unit: f64) -> Value {
-    let mut sorted: Vec<f64> = values.iter().map(|value| *value as f64).collect();
-    sorted.sort_unstable_by(f64::total_cmp);
+    let sorted = values
+        .iter()
+        .sorted_unstable()
+        .map(|value| *value as f64)
+        .collect_vec();
     quantile(&sorted, q).map_or(Value::Missing, |value| Value::Real(value / unit))
 }

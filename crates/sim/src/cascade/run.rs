@@ -1,9 +1,12 @@
 //! Runs of a scenario. A run goes over the borrowers one after another and keeps only what they came
 //! to; borrowers do not depend on each other, except through the breaker, which is known beforehand.
 
+use std::convert::Infallible;
 use std::num::NonZeroUsize;
+use std::ops::Range;
 
 use interlock_rules::text::FileError;
+use itertools::Itertools as _;
 
 use super::applications::Applicant;
 use super::circle::Fate;
@@ -78,6 +81,13 @@ pub struct Runs {
     pub logged: Logged,
 }
 
+impl Run {
+    /// The `number`-th of the runs that begin with `first_seed`, on this thread and without a log.
+    pub(crate) fn of(scenario: &Scenario, first_seed: u64, number: u32) -> Result<Self, RunError> {
+        run(scenario, first_seed, number, 1, false)
+    }
+}
+
 impl Runs {
     /// Runs a scenario, and gives each run to `take`, in order.
     ///
@@ -96,49 +106,33 @@ impl Runs {
         } else {
             (jobs, 1)
         };
-        let one = |number: usize| {
+        let one = |(): &mut (), number: usize| {
             let number = u32::try_from(number).unwrap_or(u32::MAX);
             let logged = self.logged == Logged::First && number == 0;
-            run(
-                scenario,
-                number,
-                seed_of_run(self.seed, number),
-                within,
-                logged,
-            )
+            run(scenario, self.seed, number, within, logged)
         };
-        in_order(
-            across,
-            self.reps as usize,
-            || (),
-            |(), number| one(number),
-            |run| take(run?),
-        )
+        in_order(across, self.reps as usize, || (), one, |run| take(run?))
     }
 }
 
+/// The `number`-th of the runs that begin with `first_seed`, on `jobs` threads.
 fn run(
     scenario: &Scenario,
+    first_seed: u64,
     number: u32,
-    seed: u64,
     jobs: usize,
     logged: bool,
 ) -> Result<Run, RunError> {
+    let seed = seed_of_run(first_seed, number);
     let world = World::new(scenario, seed)?;
     let held = held(&world, jobs);
-    let count = scenario.borrowers.count;
-    let chunks = count.div_ceil(CHUNK) as usize;
-
-    let chunk = |chunk: usize| {
-        let first = u32::try_from(chunk)
-            .unwrap_or(u32::MAX)
-            .saturating_mul(CHUNK);
+    let chunk = |borrowers: Range<u32>| {
         let mut tally = Tally::default();
         let mut log = logged.then(Log::default);
-        for borrower in first..count.min(first.saturating_add(CHUNK)) {
+        for borrower in borrowers {
             if let Some(applicant) = Applicant::of(scenario, seed, borrower) {
                 let [alone, together] = [EvidenceScope::Own, scenario.scope]
-                    .map(|scope| Course::of(&world, &applicant, scope));
+                    .map(|scope| Course::of(&[], &world, &applicant, scope));
                 if let Some(log) = &mut log {
                     log.applicant(&world, &applicant, &together);
                 }
@@ -153,7 +147,7 @@ fn run(
                 continue;
             }
 
-            let plan = Plan::of(scenario, &world.members, seed, borrower, &held);
+            let plan = Plan::of(&world, borrower, &held);
             let fate = Fate::of(&world, plan)?;
             if let Some(log) = &mut log {
                 log.borrower(&world, &fate.plan, &fate.stories);
@@ -169,20 +163,14 @@ fn run(
         tally: Tally::default(),
         log: logged.then(Log::default),
     };
-    in_order(
-        jobs,
-        chunks,
-        || (),
-        |(), number| chunk(number),
-        |done| {
-            let (tally, log) = done?;
-            run.tally.add(tally);
-            if let (Some(all), Some(log)) = (&mut run.log, log) {
-                all.append(&log);
-            }
-            Ok::<_, RunError>(())
-        },
-    )?;
+    in_chunks(scenario, jobs, chunk, |done| {
+        let (tally, log) = done?;
+        run.tally.add(tally);
+        if let (Some(all), Some(log)) = (&mut run.log, log) {
+            all.append(&log);
+        }
+        Ok::<_, RunError>(())
+    })?;
 
     if scenario.effects.is_some() {
         // Sums over people miss those who took a larger loan after a refusal.
@@ -201,44 +189,46 @@ fn run(
 
 /// What the breaker holds in this world.
 pub(super) fn held(world: &World<'_>, jobs: usize) -> HeldStatements {
-    let scenario = world.scenario;
-    let Some(breaker) = &scenario.platforms.breaker else {
-        return HeldStatements::nothing();
+    let nothing = HeldStatements::default();
+    let Some(breaker) = &world.scenario.platforms.breaker else {
+        return nothing;
     };
-    let count = scenario.borrowers.count;
-    let nothing = HeldStatements::nothing();
-    let chunk = |chunk: usize| {
-        let first = u32::try_from(chunk)
-            .unwrap_or(u32::MAX)
-            .saturating_mul(CHUNK);
-        let plans = first..count.min(first.saturating_add(CHUNK));
-        let plan = |borrower| Plan::of(scenario, &world.members, world.seed, borrower, &nothing);
+
+    let chunk = |borrowers: Range<u32>| {
+        let plans = borrowers.map(|borrower| Plan::of(world, borrower, &nothing));
         plans
-            .map(plan)
-            .flat_map(|plan| seen(&plan).collect::<Vec<_>>())
-            .collect::<Vec<_>>()
+            .flat_map(|plan| seen(&plan).collect_vec())
+            .collect_vec()
     };
     let mut flags = Vec::new();
-    let taken: Result<(), std::convert::Infallible> = in_order(
-        jobs,
-        count.div_ceil(CHUNK) as usize,
-        || (),
-        |(), number| chunk(number),
-        |some| {
-            flags.extend(some);
-            Ok(())
-        },
-    );
-    match taken {
-        Ok(()) => HeldStatements::of(breaker, flags),
-        Err(never) => match never {},
-    }
+    let Ok(()) = in_chunks(world.scenario, jobs, chunk, |some| {
+        flags.extend(some);
+        Ok::<_, Infallible>(())
+    });
+    HeldStatements::of(breaker, flags)
+}
+
+/// Has `jobs` threads work on chunks of the borrowers, and gives the results to `take`, in order.
+fn in_chunks<T: Send, E>(
+    scenario: &Scenario,
+    jobs: usize,
+    work: impl Fn(Range<u32>) -> T + Sync,
+    take: impl FnMut(T) -> Result<(), E>,
+) -> Result<(), E> {
+    let count = scenario.borrowers.count;
+    let chunk = |(): &mut (), number: usize| {
+        let first = u32::try_from(number)
+            .unwrap_or(u32::MAX)
+            .saturating_mul(CHUNK);
+        work(first..count.min(first.saturating_add(CHUNK)))
+    };
+    in_order(jobs, count.div_ceil(CHUNK) as usize, || (), chunk, take)
 }
 
 /// What is said in a world other than receipts, for each borrower about whom anything is.
 pub(super) fn planned(world: &World<'_>) -> Result<Vec<Plan>, NoConvergence> {
     let held = held(world, 1);
-    let plan = |borrower| Plan::of(world.scenario, &world.members, world.seed, borrower, &held);
+    let plan = |borrower| Plan::of(world, borrower, &held);
     (0..world.scenario.borrowers.count)
         .map(plan)
         .filter(|plan| !plan.is_uneventful())
@@ -289,18 +279,14 @@ pub fn sweep<E: From<SweepError>>(
     mut take: impl FnMut(SweepRows) -> Result<(), E>,
 ) -> Result<(), E> {
     let reps = runs.reps as usize;
-    let one = |piece: usize| {
+    let one = |(): &mut (), piece: usize| {
         let piece = done + piece;
         let point = &points[piece / reps];
         let number = u32::try_from(piece % reps).unwrap_or(u32::MAX);
         let rows = |scenario: &Scenario| {
-            let run = run(scenario, number, seed_of_run(runs.seed, number), 1, false);
+            let run = Run::of(scenario, runs.seed, number);
             let run = run.map_err(|error| SweepError::Run {
-                point: point
-                    .iter()
-                    .map(ToString::to_string)
-                    .collect::<Vec<_>>()
-                    .join(" "),
+                point: point.iter().join(" "),
                 error,
             })?;
             let row = Row::with_columns(columns.to_vec(), scenario, point, &run);
@@ -326,11 +312,5 @@ pub fn sweep<E: From<SweepError>>(
     };
 
     let left = (points.len() * reps).saturating_sub(done);
-    in_order(
-        runs.jobs.get(),
-        left,
-        || (),
-        |(), number| one(number),
-        |rows| take(rows?),
-    )
+    in_order(runs.jobs.get(), left, || (), one, |rows| take(rows?))
 }

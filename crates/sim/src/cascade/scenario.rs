@@ -19,11 +19,10 @@ use interlock_record::{Measure, MemberId, Span, Time};
 use interlock_rules::charter::Quota;
 use interlock_rules::policy::{PeerReceipts, Policy, Schedule};
 
-pub use applicants::{Applicants, CreditLine, Repayment};
+pub use applicants::{Applicants, CreditLine};
 pub use borrowers::{Borrowers, Lenders};
 pub use cause::{
-    Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, Observers, Recalls, Stage,
-    Withdrawals,
+    Cause, Cures, Disputes, Drawdowns, DrawsAt, Echoes, Observers, Recalls, Stage, Withdrawals,
 };
 pub use cut_off::CutOff;
 pub use delays::{Delay, Delays};
@@ -309,13 +308,20 @@ impl Scenario {
 
     /// Whether any platform counts receipts at any time.
     pub fn counts_receipts(&self) -> bool {
-        let counts = |policy: &Policy| policy.peer_receipts == PeerReceipts::Count;
-        let overlays = self.platforms.overlays.iter();
         self.platforms.follows != Follows::Nobody
-            && (self.policies.all().any(counts)
-                || overlays
-                    .flat_map(|some| self.policies.all().map(|p| some.overlay.over(p)))
-                    .any(|policy| counts(&policy)))
+            && self
+                .applied_policies()
+                .any(|policy| policy.peer_receipts == PeerReceipts::Count)
+    }
+
+    /// Each of the consortium's policies, as it is and under each overlay.
+    fn applied_policies(&self) -> impl Iterator<Item = Policy> {
+        self.policies.all().flat_map(|policy| {
+            let overlays = self.platforms.overlays.iter();
+            overlays
+                .map(move |it| it.overlay.over(policy))
+                .chain([policy.clone()])
+        })
     }
 }
 

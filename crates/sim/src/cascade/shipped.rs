@@ -1,6 +1,7 @@
 //! The scenarios that the program carries with it.
 
 use interlock_rules::text::FileError;
+use itertools::Itertools as _;
 
 use super::scenario::{Scenario, Setting};
 
@@ -11,7 +12,8 @@ pub struct Shipped {
     pub name: &'static str,
     /// What it models, and what to look at.
     pub readme: &'static str,
-    files: &'static [(&'static str, &'static str)],
+    /// Its files: name and text.
+    pub files: &'static [(&'static str, &'static str)],
 }
 
 /// The sample policy `automatic`.
@@ -80,11 +82,6 @@ impl Shipped {
         SHIPPED.iter().find(|shipped| shipped.name == name)
     }
 
-    /// Its files: name and text.
-    pub const fn files(&self) -> &'static [(&'static str, &'static str)] {
-        self.files
-    }
-
     /// The text of one of its files.
     pub fn file(&self, name: &str) -> Option<&'static str> {
         self.files
@@ -98,20 +95,14 @@ impl Shipped {
     /// # Errors
     /// [`FileError`] for settings that do not fit.
     pub fn read(&self, settings: &[Setting]) -> Result<Scenario, FileError> {
-        let text_of = |name: &str| {
+        let text_of = |name: &str, _: usize| {
             self.file(name).map(ToOwned::to_owned).ok_or_else(|| {
-                let names: Vec<&str> = self.files.iter().map(|(file, _)| *file).collect();
-                format!(
-                    "expected a file of the scenario {}: {}",
-                    self.name,
-                    names.join(", ")
-                )
+                let names = self.files.iter().map(|(file, _)| file).join(", ");
+                format!("expected a file of the scenario {}: {}", self.name, names)
             })
         };
         let file = format!("{}/scenario.toml", self.name);
-        let text = text_of("scenario.toml").unwrap_or_default();
-        Scenario::parse(&file, &text, settings, &|name: &str, _: usize| {
-            text_of(name)
-        })
+        let text = self.file("scenario.toml").unwrap_or_default();
+        Scenario::parse(&file, text, settings, &text_of)
     }
 }

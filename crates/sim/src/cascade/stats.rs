@@ -2,13 +2,15 @@
 //! nothing is decided by it.
 #![allow(clippy::float_arithmetic, clippy::cast_precision_loss)]
 
+use serde::Serialize;
+
 /// The share of cases in which an interval holds what it is for.
 pub const CONFIDENCE: f64 = 0.95;
 /// The quantiles that are reported over runs.
 pub const QUANTILES: [f64; 3] = [0.05, 0.5, 0.95];
 
 /// An estimate with its confidence interval.
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub struct Estimate {
     /// The estimate.
     pub value: f64,
@@ -68,20 +70,12 @@ fn quantile_estimate(sorted: &[f64], q: f64) -> Option<Estimate> {
     let tail = (1.0 - CONFIDENCE) / 2.0;
     // The greatest rank with P(count < rank) <= tail, and the least with P(count >= rank) <= tail,
     // both counted from 0 as indices.
-    let mut cumulative = 0.0;
-    let mut low = 0;
-    let mut high = n - 1;
-    let mut found_high = false;
-    for (count, chance) in binomial(n, q).into_iter().enumerate() {
-        cumulative += chance;
-        if cumulative <= tail {
-            low = count.min(n - 1);
-        }
-        if !found_high && cumulative >= 1.0 - tail && count < n {
-            high = count;
-            found_high = true;
-        }
-    }
+    let cumulative = binomial(n, q);
+    let low = cumulative
+        .partition_point(|it| *it <= tail)
+        .saturating_sub(1)
+        .min(n - 1);
+    let high = cumulative.partition_point(|it| *it < 1.0 - tail).min(n - 1);
     Some(Estimate {
         value,
         low: sorted[low],
@@ -89,16 +83,17 @@ fn quantile_estimate(sorted: &[f64], q: f64) -> Option<Estimate> {
     })
 }
 
-/// The chances of 0 to `n` successes.
+/// The chances of at most 0 to `n` successes.
 fn binomial(n: usize, p: f64) -> Vec<f64> {
     let mut logs = vec![0.0; n + 1];
     for k in 1..=n {
         logs[k] = logs[k - 1] + (k as f64).ln();
     }
     (0..=n)
-        .map(|k| {
+        .scan(0.0, |sum, k| {
             let choose = logs[n] - logs[k] - logs[n - k];
-            (choose + k as f64 * p.ln() + (n - k) as f64 * (1.0 - p).ln()).exp()
+            *sum += (choose + k as f64 * p.ln() + (n - k) as f64 * (1.0 - p).ln()).exp();
+            Some(*sum)
         })
         .collect()
 }
@@ -135,8 +130,7 @@ fn student(freedom: usize) -> f64 {
         2.052, 2.048, 2.045, 2.042,
     ];
     const NORMAL: f64 = 1.959_964;
-    let z = NORMAL;
-    let expansion = z + (z.powi(3) + z) / (4.0 * freedom as f64);
+    let expansion = NORMAL + (NORMAL.powi(3) + NORMAL) / (4.0 * freedom as f64);
     TABLE
         .get(freedom.saturating_sub(1))
         .copied()

@@ -7,7 +7,7 @@ use interlock_record::{Measure, Time};
 
 use super::enforcement::{Change, greater, puts};
 use super::feedback;
-use super::live::{in_force, own, viewers};
+use super::live::{own, viewers};
 use super::plan::Plan;
 use super::world::World;
 
@@ -57,7 +57,7 @@ pub(super) struct Story {
     /// What was in force there over time.
     pub done: Vec<Change>,
     /// How each of its locks began; none where receipts count for nothing.
-    pub begun: Option<Vec<LockOrigin>>,
+    pub begun: Vec<LockOrigin>,
 }
 
 /// How a lock began, where receipts count.
@@ -74,11 +74,7 @@ pub(super) struct LockOrigin {
 impl Story {
     /// How the lock began that the platform put in force at `at`.
     pub(super) fn begun_at(&self, at: Time) -> Option<&LockOrigin> {
-        self.begun
-            .as_ref()?
-            .iter()
-            .rev()
-            .find(|begun| begun.at == at)
+        self.begun.iter().rfind(|begun| begun.at == at)
     }
 }
 
@@ -91,17 +87,12 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
         return Ok(Stories::nothing());
     }
 
-    let viewers = viewers(world, plan);
-    let decided = in_force(world, plan, &viewers);
-    let own = own(world, plan);
-    let own_of = |platform: u32| {
-        let found = own.binary_search_by_key(&platform, |(whose, _)| *whose);
-        found.map_or(&[][..], |index| own[index].1.as_slice())
-    };
     if let Some(eyes) = &world.eyes {
-        return feedback::stories(world, eyes, plan, &own, &viewers, &decided);
+        return feedback::stories(world, eyes, plan);
     }
 
+    let viewers = viewers(world, plan);
+    let own = own(world, plan);
     let mut stories = Stories::nothing();
     let accounts = plan.accounts().map(|(platform, _)| platform);
     let used: BTreeSet<u32> = accounts
@@ -109,7 +100,8 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
         .collect();
     let lone: BTreeSet<u32> = viewers.iter().filter_map(|viewer| viewer.alone).collect();
 
-    for (viewer, changes) in viewers.iter().zip(decided) {
+    for viewer in viewers {
+        let changes = viewer.changes;
         let kind = &world.kinds[viewer.kind];
         let platforms: &[u32] = match &viewer.alone {
             Some(platform) => std::slice::from_ref(platform),
@@ -120,7 +112,7 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
             if viewer.alone.is_none() && lone.contains(platform) {
                 continue;
             }
-            let own = own_of(*platform);
+            let own = own.get(platform).map_or(&[][..], Vec::as_slice);
             let list = if gravest >= kind.floor || !own.is_empty() {
                 &mut stories.platforms
             } else if gravest >= Measure::Review && used.contains(platform) {
@@ -132,7 +124,7 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
             list.push(Story {
                 platform: *platform,
                 done: greater(&put, own),
-                begun: None,
+                begun: Vec::new(),
             });
         }
 
@@ -144,8 +136,9 @@ pub(super) fn of(world: &World<'_>, plan: &Plan) -> Result<Stories, feedback::No
                 stories.shared = stories.shared.max(gravest);
             }
         }
-        let count = viewer.alone.map_or(kind.platforms.len(), |_| 1);
-        stories.decisions.push((platforms[0], count, changes));
+        stories
+            .decisions
+            .push((platforms[0], platforms.len(), changes));
     }
 
     stories.platforms.sort_by_key(|story| story.platform);

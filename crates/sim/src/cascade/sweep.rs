@@ -1,5 +1,7 @@
 //! Sweeps: the points of a grid of settings.
 
+use itertools::Itertools as _;
+
 use super::scenario::Setting;
 
 /// The most points of a sweep.
@@ -73,29 +75,24 @@ impl Axis {
     /// # Errors
     /// [`BadAxis`] for a key that is there twice and for too many points.
     pub fn points(axes: &[Self]) -> Result<Vec<Vec<Setting>>, BadAxis> {
-        let mut points = vec![Vec::new()];
+        let mut count = 1_usize;
         for (index, axis) in axes.iter().enumerate() {
             if axes[..index].iter().any(|earlier| earlier.key == axis.key) {
                 return Err(BadAxis::Twice(axis.key.clone()));
             }
-            if points.len().saturating_mul(axis.values.len()) > MAX_POINTS {
+            count = count.saturating_mul(axis.values.len());
+            if count > MAX_POINTS {
                 return Err(BadAxis::TooMany);
             }
-            points = points
-                .into_iter()
-                .flat_map(|point: Vec<Setting>| {
-                    axis.values.iter().map(move |value| {
-                        let mut point = point.clone();
-                        point.push(Setting {
-                            key: axis.key.clone(),
-                            value: value.clone(),
-                        });
-                        point
-                    })
-                })
-                .collect();
         }
-        Ok(points)
+
+        let settings = axes.iter().map(|axis| {
+            axis.values.iter().map(|value| Setting {
+                key: axis.key.clone(),
+                value: value.clone(),
+            })
+        });
+        Ok(settings.multi_cartesian_product().collect())
     }
 }
 
@@ -124,22 +121,13 @@ fn split(text: &str) -> Vec<&str> {
 
 /// The numbers of a range, each with its unit.
 fn range(text: &str) -> Option<Vec<String>> {
-    let mut ends = text.split(':').map(number);
-    let from = ends.next()??;
-    let to = ends.next()??;
-    let step = ends.next()??;
-    if step.0 == 0 || from.1 != to.1 || from.1 != step.1 || from.0 > to.0 {
-        return None;
-    }
-    if (to.0 - from.0) / step.0 >= MAX_POINTS as u64 {
-        return None;
-    }
-    let count = (to.0 - from.0) / step.0;
-    Some(
-        (0..=count)
-            .map(|index| format!("{}{}", from.0 + index * step.0, from.1))
-            .collect(),
-    )
+    let [from, to, step] = text.split(':').map(number).collect_array()?;
+    let [(from, unit), (to, to_unit), (step, step_unit)] = [from?, to?, step?];
+
+    let count = to.checked_sub(from)?.checked_div(step)?;
+    let is_valid = unit == to_unit && unit == step_unit && count < MAX_POINTS as u64;
+    let value = |index: u64| format!("{}{unit}", from + index * step);
+    is_valid.then(|| (0..=count).map(value).collect())
 }
 
 /// A whole number and the unit after it.

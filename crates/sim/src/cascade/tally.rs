@@ -1,6 +1,7 @@
 //! What a run came to: counts, lags and locks over time, added up over borrowers in their order.
 
 use interlock_record::{Measure, Span, Statement, Time};
+use itertools::Itertools as _;
 
 use super::circle::Fate;
 use super::circle_tally::CircleTally;
@@ -8,7 +9,7 @@ use super::enforcement::Change;
 use super::gain::{GainTally, paid, refused_by_issuers};
 use super::harm::Harm;
 use super::loan_tally::LoanTally;
-use super::plan::{Plan, Rightness};
+use super::plan::{Act, Plan};
 use super::scenario::Scenario;
 use super::stories::{Stories, Story, gravest};
 use super::world::World;
@@ -138,13 +139,7 @@ struct Piece {
     began: Time,
     from: Time,
     until: Time,
-    deserved: Deserved,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Deserved {
-    Yes,
-    No,
+    is_deserved: bool,
 }
 
 impl Tally {
@@ -169,16 +164,17 @@ impl Tally {
             worst = worst.max(gravest(&story.done));
             for piece in pieces(scenario, plan, story) {
                 tally.daily(scenario, &piece, days);
-                if piece.deserved == Deserved::No {
+                if !piece.is_deserved {
+                    let lasted = u128::from(micros(piece.from, piece.until));
                     let deserved_before = plan.deserves(piece.from.minus(ONE_MICRO));
                     if deserved_before >= scenario.watch {
                         tally.persons_lock_outlived = 1;
                     }
-                    tally.wrongful_micros += micros(piece.from, piece.until);
+                    tally.wrongful_micros += lasted;
                     if !has_flagged(plan, story.platform, piece.from) {
-                        tally.harm.wrongful_micros += micros(piece.from, piece.until);
+                        tally.harm.wrongful_micros += lasted;
                         if plan.deserves(piece.began) >= scenario.watch {
-                            tally.harm.outlasting_micros += micros(piece.from, piece.until);
+                            tally.harm.outlasting_micros += lasted;
                         }
                     }
                     wrongful.push((piece.from, piece.until));
@@ -189,7 +185,7 @@ impl Tally {
 
         tally.gravest[usize::from(worst.number())] += 1;
         tally.persons(scenario, plan, &wrongful);
-        tally.collective(scenario, plan, locked);
+        tally.collective(scenario, plan, &locked);
         tally.money(world, plan, stories);
         tally.harm = Harm::of(scenario, plan, stories, &tally);
         tally
@@ -197,7 +193,7 @@ impl Tally {
 
     fn statements(&mut self, plan: &Plan) {
         for (act, truth) in plan.flags() {
-            let mistaken = truth.rightness == Rightness::Mistaken;
+            let mistaken = truth.is_mistaken;
             let derived = matches!(&act.placed.statement, Statement::Flag(flag) if !flag.derived_from.is_empty());
             self.flags += 1;
             self.flags_mistaken += u64::from(mistaken);
@@ -207,10 +203,8 @@ impl Tally {
             self.persons_flagged = 1;
             self.persons_flagged_mistaken |= u64::from(mistaken);
         }
-        let disputes = plan.acts.iter().map(|act| &act.placed.statement);
-        self.disputes = disputes
-            .filter(|statement| matches!(statement, Statement::Dispute(_)))
-            .count() as u64;
+        let is_dispute = |act: &&Act| matches!(act.placed.statement, Statement::Dispute(_));
+        self.disputes = plan.acts.iter().filter(is_dispute).count() as u64;
     }
 
     /// Counts the times that a platform locked the borrower.
@@ -245,32 +239,21 @@ impl Tally {
 
     /// How far wrongful locks went, and how long.
     fn persons(&mut self, scenario: &Scenario, plan: &Plan, wrongful: &[(Time, Time)]) {
-        let mut steps: Vec<(Time, i64)> = wrongful
-            .iter()
-            .flat_map(|(from, until)| [(*from, 1), (*until, -1)])
-            .collect();
-        // At one instant what ends goes first.
-        steps.sort_unstable();
-        let mut now = 0_i64;
-        let mut peak = 0_i64;
-        let mut since = Time::MIN;
-        for (at, step) in steps {
-            if now > 0 {
-                self.wrongful_person_micros += micros(since, at);
+        let mut peak = 0;
+        for ((since, count), (until, _)) in concurrent(wrongful).tuple_windows() {
+            if count > 0 {
+                self.wrongful_person_micros += u128::from(micros(since, until));
             }
-            since = at;
-            now += step;
-            peak = peak.max(now);
+            peak = peak.max(count);
         }
+
         if self.persons_flagged_mistaken > 0 {
             let count = u64::from(scenario.platforms.count);
-            let peak = u64::try_from(peak).unwrap_or(0);
             self.shares_ppm.push(peak * 1_000_000 / count);
         }
-        if wrongful.is_empty() {
-            return;
+        if !wrongful.is_empty() {
+            self.reopening(scenario, plan, wrongful);
         }
-        self.reopening(scenario, plan, wrongful);
     }
 
     /// How long it took until everything was open again.
@@ -291,36 +274,27 @@ impl Tally {
         if open >= scenario.end() {
             self.persons_still_locked = 1;
         } else {
-            self.reopened
-                .push(u64::try_from(micros(last, open)).unwrap_or(u64::MAX));
+            self.reopened.push(micros(last, open));
         }
     }
 
     /// When so many platforms had locked the borrower at once that the lock was collective.
-    fn collective(&mut self, scenario: &Scenario, plan: &Plan, locked: Vec<(Time, Time)>) {
+    fn collective(&mut self, scenario: &Scenario, plan: &Plan, locked: &[(Time, Time)]) {
         let count = u64::from(scenario.platforms.count);
         let needed = (count * scenario.collective_permille).div_ceil(1_000);
         if (locked.len() as u64) < needed {
             return;
         }
-        let mut steps: Vec<(Time, i64)> = locked
-            .into_iter()
-            .flat_map(|(from, until)| [(from, 1), (until, -1)])
-            .collect();
-        steps.sort_unstable();
-        let mut now = 0_i64;
-        for (at, step) in steps {
-            now += step;
-            if u64::try_from(now).unwrap_or(0) >= needed {
-                let first = plan.flags().map(|(act, _)| act.placed.position.time).min();
-                let lag = u64::try_from(micros(first.unwrap_or(at), at)).unwrap_or(u64::MAX);
-                if plan.deserves(at) >= scenario.watch {
-                    self.collective_true.push(lag);
-                } else {
-                    self.collective_wrongful.push(lag);
-                }
-                return;
-            }
+        let Some((at, _)) = concurrent(locked).find(|(_, count)| *count >= needed) else {
+            return;
+        };
+
+        let first = plan.flags().map(|(act, _)| act.placed.position.time).min();
+        let lag = micros(first.unwrap_or(at), at);
+        if plan.deserves(at) >= scenario.watch {
+            self.collective_true.push(lag);
+        } else {
+            self.collective_wrongful.push(lag);
         }
     }
 
@@ -348,9 +322,10 @@ impl Tally {
 
     /// Counts a lock in the days at whose end it is in force.
     fn daily(&mut self, scenario: &Scenario, piece: &Piece, days: usize) {
-        let daily = match piece.deserved {
-            Deserved::Yes => &mut self.daily_true,
-            Deserved::No => &mut self.daily_wrongful,
+        let daily = if piece.is_deserved {
+            &mut self.daily_true
+        } else {
+            &mut self.daily_wrongful
         };
         if daily.is_empty() {
             daily.resize(days, 0);
@@ -359,10 +334,8 @@ impl Tally {
             let day = at.since(scenario.start).micros() / DAY_MICROS;
             usize::try_from(day).unwrap_or(0).min(days - 1)
         };
-        let from = day(piece.from);
-        let until = day(piece.until);
-        daily[from] += 1;
-        daily[until] -= 1;
+        daily[day(piece.from)] += 1;
+        daily[day(piece.until)] -= 1;
     }
 }
 
@@ -381,9 +354,7 @@ pub(super) fn spans(done: &[Change], scenario: &Scenario) -> Vec<(Time, Time)> {
             _ => {}
         }
     }
-    if let Some(from) = since {
-        spans.push((from, end));
-    }
+    spans.extend(since.map(|from| (from, end)));
     spans
 }
 
@@ -395,22 +366,15 @@ fn pieces(scenario: &Scenario, plan: &Plan, story: &Story) -> Vec<Piece> {
             .truths
             .iter()
             .flat_map(|truth| [truth.from, truth.until]);
-        let mut cuts: Vec<Time> = ends.filter(|cut| from < *cut && *cut < until).collect();
-        cuts.extend([from, until]);
-        cuts.sort_unstable();
-        cuts.dedup();
-        for pair in cuts.windows(2) {
-            let deserved = plan.deserves(pair[0]) >= scenario.watch;
-            let deserved = if deserved {
-                Deserved::Yes
-            } else {
-                Deserved::No
-            };
+        let cuts = ends
+            .filter(|cut| (from..until).contains(cut))
+            .chain([from, until]);
+        for (begin, end) in cuts.sorted_unstable().dedup().tuple_windows() {
             pieces.push(Piece {
                 began: from,
-                from: pair[0],
-                until: pair[1],
-                deserved,
+                from: begin,
+                until: end,
+                is_deserved: plan.deserves(begin) >= scenario.watch,
             });
         }
     }
@@ -423,8 +387,21 @@ pub(super) fn has_flagged(plan: &Plan, platform: u32, at: Time) -> bool {
         .any(|(act, _)| act.platform == platform && act.placed.position.time <= at)
 }
 
-fn micros(from: Time, until: Time) -> u128 {
-    u128::try_from(until.since(from).micros()).unwrap_or(0)
+/// Each time at which one of these locks begins or ends, and how many are in force then.
+fn concurrent(locks: &[(Time, Time)]) -> impl Iterator<Item = (Time, u64)> {
+    let steps = locks
+        .iter()
+        .flat_map(|&(from, until)| [(from, 1), (until, -1)]);
+    // At one instant what ends goes first.
+    steps.sorted_unstable().scan(0_i64, |count, (at, step)| {
+        *count += step;
+        Some((at, u64::try_from(*count).unwrap_or(0)))
+    })
+}
+
+/// The time between two instants, or zero if they are in the wrong order.
+pub(super) fn micros(from: Time, until: Time) -> u64 {
+    until.since(from).micros().unsigned_abs()
 }
 
 /// Adds a list to another, place by place.

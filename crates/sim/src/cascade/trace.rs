@@ -5,8 +5,7 @@ use interlock_record::{Measure, Time};
 use super::applications::Applicant;
 use super::circle::Fate;
 use super::enforcement::{Change, measure_at, puts};
-use super::feedback::alone_of;
-use super::live::{in_force, viewers};
+use super::live::{decided_by, viewers};
 use super::plan::Plan;
 use super::run::{RunError, held};
 use super::scenario::Scenario;
@@ -31,24 +30,24 @@ impl Trace {
         let plan = match Applicant::of(scenario, seed, borrower) {
             Some(applicant) => Plan {
                 applicants: vec![applicant],
-                ..Plan::new(borrower, Vec::new())
+                ..Plan::new(borrower)
             },
-            None => Plan::of(scenario, &world.members, seed, borrower, &held(&world, 1)),
+            None => Plan::of(&world, borrower, &held(&world, 1)),
         };
         let Fate { plan, stories, .. } = Fate::of(&world, plan)?;
         // A run leaves out the platforms that apply only mild measures.
-        let viewers = viewers(&world, &plan);
-        let decided = in_force(&world, &plan, &viewers);
-        let decided = (0..).zip(alone_of(&world, &viewers, &decided));
-        let mut applied: Vec<_> = decided
-            .map(|(platform, it)| {
-                if world.eyes.is_none() {
-                    puts(&world, &plan, platform, it)
-                } else {
-                    Vec::new()
-                }
-            })
-            .collect();
+        let mut applied = vec![Vec::new(); world.members.len()];
+        if world.eyes.is_none() {
+            let viewers = viewers(&world, &plan);
+            for (platform, changes) in (0..).zip(&mut applied) {
+                *changes = puts(
+                    &world,
+                    &plan,
+                    platform,
+                    decided_by(&world, &viewers, platform),
+                );
+            }
+        }
         for story in stories.platforms {
             applied[story.platform as usize] = story.done;
         }

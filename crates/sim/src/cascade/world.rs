@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use interlock_record::{Measure, MemberId, Reason, Span};
+use interlock_record::{Measure, MemberId, Reason, Span, Time};
+use interlock_rules::evidence::Evidence;
 use interlock_rules::policy::{
     Confirm, MeasurePolicy, PeerReceipts, Policy, ReasonPolicy, Rule, Schedule,
 };
+use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, timeline};
 
 use super::crowd::PeerRule;
 use super::graphs;
@@ -43,21 +45,30 @@ pub(super) struct Kind {
     /// The gravest measures matter, and those that wait for a person: from this one on it matters
     /// which platform does what when.
     pub floor: Measure,
+    /// Whether any measure ever waits for a person.
+    pub needs_people: bool,
 }
 
 /// How each platform sees the others' receipts.
 #[derive(Debug)]
 pub(super) struct ReceiptViews {
-    /// The policies of a platform with its peers in them; one for all of a kind that sees everybody.
-    pub schedules: Vec<Schedule>,
+    /// One for each platform, or one for all of a kind if they see everybody.
+    views: Vec<PeerView>,
     /// Which one is each platform's.
-    pub schedule_of: Vec<usize>,
-    /// The members that each of them counts, for the engine.
-    pub members: Vec<BTreeSet<MemberId>>,
-    /// What the policies of each of them ask of peers.
-    pub asked: Vec<Vec<PeerRule>>,
+    pub view_of: Vec<usize>,
     /// Who sees each platform's receipts.
     pub followers: Vec<Vec<u32>>,
+}
+
+/// How some platforms see their peers.
+#[derive(Debug)]
+pub(super) struct PeerView {
+    /// Their policies, with their peers in them.
+    pub schedule: Schedule,
+    /// The members that they count, for the engine.
+    pub members: BTreeSet<MemberId>,
+    /// What each of those policies asks of peers.
+    rules: Vec<PeerRule>,
 }
 
 impl<'a> World<'a> {
@@ -67,7 +78,6 @@ impl<'a> World<'a> {
         let members: Vec<MemberId> = (0..scenario.platforms.count)
             .map(|platform| scenario.member(platform))
             .collect();
-        let all: BTreeSet<MemberId> = members.iter().copied().collect();
 
         let mut kind_of = vec![0; members.len()];
         let mut schedules = vec![scenario.policies.clone()];
@@ -77,7 +87,7 @@ impl<'a> World<'a> {
             }
             schedules.push(scenario.policies.map(|policy| some.overlay.over(policy)));
         }
-        let kinds: Vec<Kind> = schedules
+        let kinds = schedules
             .into_iter()
             .enumerate()
             .map(|(index, schedule)| {
@@ -87,15 +97,14 @@ impl<'a> World<'a> {
             })
             .collect();
 
-        let own = own_schedule(&scenario.policies);
         let mut world = Self {
             scenario,
             seed,
+            all: members.iter().copied().collect(),
             members,
-            all,
             kinds,
             kind_of,
-            own,
+            own: own_schedule(&scenario.policies),
             eyes: None,
         };
         if scenario.counts_receipts() {
@@ -106,65 +115,78 @@ impl<'a> World<'a> {
 
     fn eyes(&self) -> Result<ReceiptViews, GraphError> {
         let count = self.members.len();
-        let mut eyes = ReceiptViews {
-            schedules: Vec::new(),
-            schedule_of: vec![0; count],
-            members: Vec::new(),
-            asked: Vec::new(),
-            followers: vec![Vec::new(); count],
+        let view = |schedule, members| PeerView {
+            rules: PeerRule::of(&schedule, &self.members),
+            schedule,
+            members,
         };
 
         let platforms = &self.scenario.platforms;
         let Some(followed) = graphs::followed(&platforms.follows, platforms.count, self.seed)?
         else {
-            for kind in &self.kinds {
-                for platform in &kind.platforms {
-                    eyes.schedule_of[*platform as usize] = eyes.schedules.len();
-                }
-                eyes.schedules.push(kind.schedule.clone());
-                eyes.members.push(self.all.clone());
-            }
-            let everyone: Vec<u32> = (0..self.scenario.platforms.count).collect();
-            eyes.followers = vec![everyone; count];
-            eyes.ask(&self.members);
-            return Ok(eyes);
+            let of_kind = |kind: &Kind| view(kind.schedule.clone(), self.all.clone());
+            return Ok(ReceiptViews {
+                views: self.kinds.iter().map(of_kind).collect(),
+                view_of: self.kind_of.clone(),
+                followers: vec![(0..platforms.count).collect(); count],
+            });
         };
 
-        for (platform, followed) in (0u32..).zip(&followed) {
-            for other in followed {
-                eyes.followers[*other as usize].push(platform);
-            }
-            let mut peers: BTreeSet<MemberId> = followed
-                .iter()
-                .map(|other| self.members[*other as usize])
-                .collect();
+        let mut views = Vec::new();
+        let mut followers = vec![Vec::new(); count];
+        for (platform, followed) in (0u32..).zip(followed) {
             // Its own receipts never count: alone in the list it stands for nobody, since an empty
             // one would mean everybody.
-            peers.insert(self.members[platform as usize]);
-            let kind = &self.kinds[self.kind_of[platform as usize]];
-            eyes.schedule_of[platform as usize] = eyes.schedules.len();
-            eyes.schedules
-                .push(kind.schedule.map(|policy| with_peers(policy, &peers)));
-            eyes.members.push(peers);
+            let mut peers = BTreeSet::from([self.members[platform as usize]]);
+            for other in followed {
+                followers[other as usize].push(platform);
+                peers.insert(self.members[other as usize]);
+            }
+            let schedule = &self.kind(platform).schedule;
+            views.push(view(schedule.map(|it| with_peers(it, &peers)), peers));
         }
-
-        eyes.ask(&self.members);
-        Ok(eyes)
+        Ok(ReceiptViews {
+            views,
+            view_of: (0..count).collect(),
+            followers,
+        })
     }
 
-    /// Whether graver measures than `measure` put the platform's kind where it matters who does what.
+    /// What the engine makes of evidence, with all platforms as members.
+    pub(super) fn timeline(
+        &self,
+        policies: &Schedule,
+        view: Perspective,
+        evidence: &Evidence,
+    ) -> Timeline {
+        let members = &self.all;
+        timeline(
+            &EvaluationContext {
+                policies,
+                members,
+                view,
+            },
+            evidence,
+        )
+    }
+
+    /// The policy by which a platform decides.
     pub(super) fn kind(&self, platform: u32) -> &Kind {
         &self.kinds[self.kind_of[platform as usize]]
     }
 }
 
 impl ReceiptViews {
-    fn ask(&mut self, members: &[MemberId]) {
-        self.asked = self
-            .schedules
-            .iter()
-            .map(|schedule| PeerRule::of(schedule, members))
-            .collect();
+    pub(super) fn of(&self, platform: u32) -> &PeerView {
+        &self.views[self.view_of[platform as usize]]
+    }
+}
+
+impl PeerView {
+    /// What the policy that holds at `now` asks of peers.
+    pub(super) fn asked(&self, now: Time) -> &PeerRule {
+        let next = self.rules.partition_point(|rule| rule.from <= now);
+        &self.rules[next.max(1) - 1]
     }
 }
 
@@ -181,17 +203,16 @@ impl Kind {
                 .all()
                 .any(|policy| policy.confirm_of(*measure) == Confirm::Manual)
         };
-        let waits = Measure::ALL
-            .iter()
-            .copied()
-            .find(manual)
-            .unwrap_or(Measure::Close);
-        let floor = watch.min(Measure::Freeze).min(waits);
+        let waits = Measure::ALL.iter().copied().find(manual);
+        let floor = watch
+            .min(Measure::Freeze)
+            .min(waits.unwrap_or(Measure::Close));
         Self {
             schedule,
             platforms,
             private,
             floor,
+            needs_people: waits.is_some(),
         }
     }
 }
@@ -214,27 +235,21 @@ fn with_peers(policy: &Policy, peers: &BTreeSet<MemberId>) -> Policy {
 /// The policy by which a platform acts on its own flags alone: at once, any of them, and as it said
 /// itself. How long a flag lives, what a dispute and a cure do to it is the consortium's policy.
 fn own_schedule(policies: &Schedule) -> Schedule {
-    let graver = Measure::ALL.iter().copied().filter(|measure| {
-        // A platform's own people closed the account, if it says so.
-        *measure > Measure::None
-    });
     let rule = Rule {
         points: 1,
         issuers: 0,
         peer_permille: 0,
     };
-    let measures: Vec<(Measure, MeasurePolicy)> = graver
-        .map(|measure| {
-            (
-                measure,
-                MeasurePolicy {
-                    confirm: Confirm::Auto,
-                    rules: vec![rule],
-                },
-            )
-        })
-        .collect();
-
+    // Even CLOSE: a platform's own people closed the account, if it says so.
+    let at_once = |measure: &Measure| {
+        (
+            *measure,
+            MeasurePolicy {
+                confirm: Confirm::Auto,
+                rules: vec![rule],
+            },
+        )
+    };
     policies.map(|policy| {
         let mut own = policy.clone();
         own.notice_delay = Span::ZERO;
@@ -245,7 +260,7 @@ fn own_schedule(policies: &Schedule) -> Schedule {
         own.trust.clear();
         own.activities.clear();
         own.id_type_ceilings.clear();
-        own.measures = measures.iter().cloned().collect();
+        own.measures = Measure::ALL[1..].iter().map(at_once).collect();
         own.reasons = Reason::ALL
             .iter()
             .map(|reason| (*reason, own_reason(policy.reasons.get(reason))))

@@ -1,12 +1,13 @@
 //! Reading a file of events: all of it is checked before anything is done with it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 
 use interlock_record::{Country, IdType, MemberId, Time, find_identifier, normalise, normalise_in};
 use interlock_tables::{
-    ChineseTerms, Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, Zone, moment, term,
-    whole_number,
+    Column, FileErrors, Mistakes, RoundedNumbers, Row, Table, Zone, moment, term, whole_number,
 };
+use itertools::Itertools as _;
 
 use super::{FlagContent, Op};
 
@@ -267,10 +268,10 @@ impl Reader<'_> {
             .ok_or(format!("op: expected add, del or repay, got {op:?}"))?;
 
         let default = self.reading.said;
-        let reason = said(row, REASON, named_term)?;
-        let severity = said(row, SEVERITY, named_term)?;
+        let reason = said(row, REASON, term)?;
+        let severity = said(row, SEVERITY, term)?;
         let sure = said(row, CONFIDENCE, confidence)?;
-        let measure = said(row, MEASURE, named_term)?;
+        let measure = said(row, MEASURE, term)?;
         if op == Op::Add {
             let left_out = [
                 (REASON, reason.is_none()),
@@ -329,36 +330,29 @@ impl Reader<'_> {
         if issuers.contains(text) {
             return Ok(text.to_owned());
         }
-        let mut alike = issuers
+        let alike = issuers
             .iter()
             .filter(|issuer| issuer.to_lowercase() == folded);
-        match (alike.next(), alike.next()) {
-            (Some(issuer), None) => Ok(issuer.clone()),
-            _ => Err(format!(
-                "issuer: {text:?} has no node, expected --map {text}=ADDR"
-            )),
-        }
+        alike
+            .exactly_one()
+            .cloned()
+            .map_err(|_| format!("issuer: {text:?} has no node, expected --map {text}=ADDR"))
     }
 
     /// An error says what is wrong, never the identifier.
     fn subject(&mut self, line: u64, text: String) -> Result<String, String> {
         let (id_type, countries) = match self.reading.purpose {
             Purpose::Sending {
-                id_type: Some(id_type),
-                countries,
-                ..
-            } => (id_type, countries),
-            Purpose::Sending {
-                id_type: None,
-                countries,
-                ..
+                id_type, countries, ..
             } => {
-                if let Some(looks_like) = countries.iter().find_map(|it| resembles(&text, *it)) {
+                if id_type.is_none()
+                    && let Some(looks_like) = countries.iter().find_map(|it| resembles(&text, *it))
+                {
                     return Err(format!(
                         "subject: this looks like a {looks_like}: say --id-type {looks_like}, or --id-type DEVICE if it is a device"
                     ));
                 }
-                (IdType::Device, countries)
+                (id_type.unwrap_or(IdType::Device), countries)
             }
             Purpose::LookingAt => {
                 // However it is written, it is one person.
@@ -378,7 +372,7 @@ impl Reader<'_> {
         let readings: Vec<_> = readings
             .collect::<Result<_, _>>()
             .map_err(|error| format!("subject: {error}"))?;
-        if readings.windows(2).any(|pair| pair[0] != pair[1]) {
+        if !readings.iter().all_equal() {
             return Err(
                 "subject: the nodes differ in `country`, so it must name its own".to_owned(),
             );
@@ -400,15 +394,15 @@ impl Reader<'_> {
         let left_out = options
             .into_iter()
             .filter(|(column, _)| self.left_out[*column]);
-        let taken: Vec<String> = left_out
+        let taken = left_out
             .map(|(column, value)| format!("{} {value}", COLUMNS[column].name))
-            .collect();
+            .join(", ");
         let mut assumptions = Vec::new();
         if self.incomplete > 0 {
             assumptions.push(format!(
                 "{} not say everything: taken as {} (options say otherwise, see --help)",
                 agreeing(self.incomplete, "flag does", "flags do"),
-                taken.join(", ")
+                taken
             ));
         }
         if self.without_offset > 0 {
@@ -428,18 +422,14 @@ fn agreeing(count: u64, one: &str, several: &str) -> String {
 }
 
 /// What a row says in a column; nothing where its cell is empty.
-fn said<T>(
+fn said<T, E: Display>(
     row: &Row<'_>,
     column: usize,
-    read: fn(&str) -> Result<T, String>,
+    read: fn(&str) -> Result<T, E>,
 ) -> Result<Option<T>, String> {
     let read =
         |text: String| read(&text).map_err(|error| format!("{}: {error}", COLUMNS[column].name));
     row.text(column)?.map(read).transpose()
-}
-
-fn named_term<T: ChineseTerms>(text: &str) -> Result<T, String> {
-    term(text).map_err(|error| error.to_string())
 }
 
 fn confidence(text: &str) -> Result<u8, String> {

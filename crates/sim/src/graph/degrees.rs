@@ -6,6 +6,7 @@ use std::collections::{BTreeSet, BinaryHeap};
 
 use super::{Direction, Graph, GraphError, check_size};
 use interlock_trials::dice::Dice;
+use itertools::Itertools as _;
 
 /// How many switches are tried for each loop or double edge that the pairing has.
 const TRIES: usize = 1_000;
@@ -47,12 +48,8 @@ fn paired(degrees: &[u32], dice: &mut Dice) -> Vec<(u32, u32)> {
         let other = usize::try_from(dice.below(left as u64 + 1)).unwrap_or(0);
         stubs.swap(left, other);
     }
-    stubs
-        .as_chunks::<2>()
-        .0
-        .iter()
-        .map(|pair| ordered(pair[0], pair[1]))
-        .collect()
+    let pairs = stubs.into_iter().tuples();
+    pairs.map(|(one, other)| ordered(one, other)).collect()
 }
 
 fn ordered(one: u32, other: u32) -> (u32, u32) {
@@ -146,8 +143,8 @@ fn shuffle(edges: &mut [(u32, u32)], dice: &mut Dice) {
 /// Whether a simple graph has these degrees: the condition of P. Erdős and T. Gallai ("Graphs with
 /// prescribed degrees of vertices", Matematikai Lapok 11, 1960).
 fn is_graphical(degrees: &[u32]) -> bool {
-    let mut falling: Vec<u64> = degrees.iter().map(|degree| u64::from(*degree)).collect();
-    falling.sort_unstable_by(|one, other| other.cmp(one));
+    let rising = degrees.iter().copied().sorted_unstable();
+    let falling = rising.rev().map(u64::from).collect_vec();
     let total: u64 = falling.iter().sum();
     if !total.is_multiple_of(2) {
         return false;

@@ -1,6 +1,7 @@
 //! Lists of edges: two names a line.
 
 use interlock_rules::text::FileError;
+use itertools::Itertools as _;
 
 use super::named::Draft;
 use super::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph};
@@ -16,9 +17,7 @@ pub fn read_edge_list(
     text: &str,
     direction: Direction,
 ) -> Result<NamedGraph, FileError> {
-    let at = |line: usize, message: String| {
-        FileError::new(file, u32::try_from(line).unwrap_or(u32::MAX), message)
-    };
+    let at = |line, message| FileError::new(file, line, message);
     if text.len() > MAX_GRAPH_FILE_BYTES {
         let message = format!(
             "expected at most {MAX_GRAPH_FILE_BYTES} bytes, got {}",
@@ -28,23 +27,16 @@ pub fn read_edge_list(
     }
 
     let mut draft = Draft::default();
-    for (line, text) in text
-        .lines()
-        .enumerate()
-        .map(|(index, text)| (index + 1, text.trim()))
-    {
+    for (line, text) in (1..).zip(text.lines().map(str::trim)) {
         if text.is_empty() || text.starts_with(['#', '%']) {
             continue;
         }
 
-        let mut names = text
+        let names = text
             .split([' ', '\t', ',', ';'])
             .filter(|name| !name.is_empty());
-        let (Some(from), Some(to), None) = (names.next(), names.next(), names.next()) else {
-            let got = text
-                .split([' ', '\t', ',', ';'])
-                .filter(|name| !name.is_empty())
-                .count();
+        let Some((from, to)) = names.clone().collect_tuple() else {
+            let got = names.count();
             return Err(at(
                 line,
                 format!("expected the names of two nodes, got {got}"),
@@ -57,11 +49,9 @@ pub fn read_edge_list(
             ));
         }
 
-        let edge = draft.node(from).and_then(|from| {
-            let to = draft.node(to)?;
-            draft.edge(from, to)
-        });
-        edge.map_err(|error| at(line, error.to_string()))?;
+        draft
+            .edge(from, to)
+            .map_err(|error| at(line, error.to_string()))?;
     }
 
     if draft.is_empty() {

@@ -28,25 +28,24 @@ pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
     let mut walk = Walk::default();
     let mut reader = Reader::from_str(text);
     let done = walk.through(&mut reader);
-    let line_at = |byte: u64| {
+    let error = |message: String, byte: u64| {
         let byte = usize::try_from(byte).unwrap_or(usize::MAX).min(text.len());
         let line = text.as_bytes()[..byte].split(|byte| *byte == b'\n').count();
-        u32::try_from(line).unwrap_or(u32::MAX)
+        FileError::new(file, u32::try_from(line).unwrap_or(u32::MAX), message)
     };
-    let error = |message: String, line: u32| FileError::new(file, line, message);
-    done.map_err(|message| error(message, line_at(walk.at)))?;
+    done.map_err(|message| error(message, walk.at))?;
     let Some(direction) = walk.direction else {
         return Err(error(
             "expected a graph, got none".to_owned(),
-            line_at(reader.buffer_position()),
+            reader.buffer_position(),
         ));
     };
     if let Some((name, at)) = walk.unknown() {
         let message = format!("expected edges between nodes of the graph, got {name:?}");
-        return Err(error(message, line_at(at)));
+        return Err(error(message, at));
     }
     walk.finish(direction)
-        .map_err(|what| error(what.to_string(), 1))
+        .map_err(|what| error(what.to_string(), 0))
 }
 
 /// Where the reader is among the elements.
@@ -175,9 +174,7 @@ impl Walk {
     }
 
     fn finish(mut self, direction: Direction) -> Result<NamedGraph, GraphError> {
-        for (from, to, _) in std::mem::take(&mut self.edges) {
-            let from = self.draft.node(&from)?;
-            let to = self.draft.node(&to)?;
+        for (from, to, _) in &self.edges {
             self.draft.edge(from, to)?;
         }
         self.draft.finish(direction)

@@ -1,5 +1,7 @@
 //! Who lends to whom.
 
+use itertools::Itertools as _;
+
 use super::{Direction, Graph, GraphError, check_size};
 
 /// The lenders of each borrower. Lenders and borrowers are numbered from 0 each.
@@ -18,26 +20,16 @@ impl Lending {
             u64::from(lenders) + u64::from(borrowers),
             loans.len() as u64,
         )?;
-        for (lender, borrower) in loans {
-            if *lender >= lenders {
-                return Err(GraphError::NoSuchNode {
-                    node: *lender,
-                    nodes: lenders,
-                });
-            }
-            if *borrower >= borrowers {
-                return Err(GraphError::NoSuchNode {
-                    node: *borrower,
-                    nodes: borrowers,
-                });
+        for &(lender, borrower) in loans {
+            for (node, nodes) in [(lender, lenders), (borrower, borrowers)] {
+                if node >= nodes {
+                    return Err(GraphError::NoSuchNode { node, nodes });
+                }
             }
         }
-        let mut edges: Vec<(u32, u32)> = loans
-            .iter()
-            .map(|(lender, borrower)| (*borrower, *lender))
-            .collect();
-        edges.sort_unstable();
-        edges.dedup();
+
+        let edges = loans.iter().map(|&(lender, borrower)| (borrower, lender));
+        let edges = edges.sorted_unstable().dedup().collect_vec();
         Ok(Self {
             borrowers: Graph::of_sorted(borrowers, &edges, Direction::OneWay),
         })

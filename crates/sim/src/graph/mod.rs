@@ -161,21 +161,6 @@ impl Graph {
         u32::try_from(self.starts.len() - 1).unwrap_or(u32::MAX)
     }
 
-    /// How many edges there are.
-    pub fn edges(&self) -> u64 {
-        let arcs = self.neighbours.len() as u64;
-        if self.direction == Direction::Both {
-            arcs / 2
-        } else {
-            arcs
-        }
-    }
-
-    /// Whether edges lead both ways.
-    pub fn direction(&self) -> Direction {
-        self.direction
-    }
-
     /// The neighbours of a node, ascending. Where edges lead one way, those that the node follows.
     ///
     /// # Panics
@@ -191,19 +176,6 @@ impl Graph {
     /// If there is no such node.
     pub fn degree(&self, node: u32) -> u32 {
         self.starts[node as usize + 1] - self.starts[node as usize]
-    }
-
-    /// Every edge once, ascending: the first is the one that follows or, where edges lead both ways,
-    /// the smaller one.
-    pub fn pairs(&self) -> impl Iterator<Item = (u32, u32)> {
-        let both = self.direction == Direction::Both;
-        (0..self.nodes())
-            .flat_map(|node| {
-                self.neighbours(node)
-                    .iter()
-                    .map(move |other| (node, *other))
-            })
-            .filter(move |(node, other)| !both || node < other)
     }
 }
 

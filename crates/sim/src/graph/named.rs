@@ -39,9 +39,10 @@ impl Draft {
         self.numbers.get(name).copied()
     }
 
-    pub(super) fn edge(&mut self, from: u32, to: u32) -> Result<(), GraphError> {
+    pub(super) fn edge(&mut self, from: &str, to: &str) -> Result<(), GraphError> {
+        let edge = (self.node(from)?, self.node(to)?);
         check_size(0, self.edges.len() as u64 + 1)?;
-        self.edges.push((from, to));
+        self.edges.push(edge);
         Ok(())
     }
 

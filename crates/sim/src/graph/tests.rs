@@ -7,6 +7,36 @@ use proptest::prelude::*;
 use super::*;
 use interlock_trials::dice::Dice;
 
+impl Graph {
+    /// How many edges there are.
+    fn edges(&self) -> u64 {
+        let arcs = self.neighbours.len() as u64;
+        if self.direction == Direction::Both {
+            arcs / 2
+        } else {
+            arcs
+        }
+    }
+
+    /// Whether edges lead both ways.
+    fn direction(&self) -> Direction {
+        self.direction
+    }
+
+    /// Every edge once, ascending: the first is the one that follows or, where edges lead both ways,
+    /// the smaller one.
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = (u32, u32)> {
+        let both = self.direction == Direction::Both;
+        (0..self.nodes())
+            .flat_map(|node| {
+                self.neighbours(node)
+                    .iter()
+                    .map(move |other| (node, *other))
+            })
+            .filter(move |(node, other)| !both || node < other)
+    }
+}
+
 /// Ascending neighbours without loops and doubles, and every edge known at both ends.
 fn check_simple(graph: &Graph) {
     let mut arcs = 0;

@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools as _;
+
 use super::chance::{holm, nats};
 use super::observed::{First, Member, Observed};
 use super::pair::{Comparison, Lags, Source, WHOLE, compare};
@@ -102,24 +104,13 @@ impl Report {
             }
         }
 
-        let tested: Vec<(usize, usize)> = pairs
-            .iter()
-            .filter(|(_, pair)| is_enough(pair))
-            .map(|(of, _)| *of)
-            .collect();
-        let corrected = holm(
-            &tested
-                .iter()
-                .map(|of| improbable(&pairs[of]))
-                .collect::<Vec<_>>(),
-        );
-        let probabilities: BTreeMap<_, _> = tested.iter().copied().zip(corrected).collect();
+        let tested = pairs.iter().filter(|(_, pair)| is_enough(pair));
+        let corrected = holm(&tested.clone().map(|(_, it)| improbable(it)).collect_vec());
+        let probabilities: BTreeMap<_, _> =
+            tested.clone().map(|(of, _)| of).zip(corrected).collect();
+        let usual = Baseline::of(members.len(), tested.map(|(of, it)| (*of, share(it))));
 
-        let usual = Baseline::of(
-            members.len(),
-            tested.iter().map(|of| (*of, share(&pairs[of]))),
-        );
-        let mut findings: BTreeMap<(usize, usize), Finding> = pairs
+        let mut findings: BTreeMap<_, _> = pairs
             .iter()
             .map(|(of, pair)| {
                 let others = usual.expected(*of);
@@ -134,7 +125,7 @@ impl Report {
         Self {
             members,
             findings: findings.into_values().collect(),
-            tested: tested.len() as u64,
+            tested: probabilities.len() as u64,
         }
     }
 

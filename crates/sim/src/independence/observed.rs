@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::Time;
+use itertools::Itertools as _;
 
 use super::{MAX_OCCASION_FLAGS, OCCASION};
 
@@ -19,15 +20,8 @@ pub(super) struct First {
     pub subject: u32,
     /// In microseconds.
     pub at: i64,
-    pub dated: Dated,
-}
-
-/// Whether the time of a flag says anything.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Dated {
-    Yes,
-    /// It came with a whole list.
-    Imported,
+    /// Whether it came with a whole list, so that its time says nothing.
+    pub is_imported: bool,
 }
 
 /// A member, and its first flags in order of time.
@@ -57,14 +51,10 @@ impl Observed {
             None => self.issuers.entry(issuer.to_owned()).or_default(),
         };
         // Of two at one instant the greater batch counts, so that the order does not matter.
-        firsts
-            .entry(number)
-            .and_modify(|first| {
-                if (at, std::cmp::Reverse(batch)) < (first.0, std::cmp::Reverse(first.1)) {
-                    *first = (at, batch);
-                }
-            })
-            .or_insert((at, batch));
+        let first = firsts.entry(number).or_insert((at, batch));
+        if at < first.0 || (at == first.0 && batch > first.1) {
+            *first = (at, batch);
+        }
     }
 
     /// How many subjects there are.
@@ -82,32 +72,22 @@ impl Observed {
 }
 
 fn member(issuer: &str, firsts: &BTreeMap<u32, (Time, u64)>) -> Member {
-    let mut on_occasion: BTreeMap<i64, u64> = BTreeMap::new();
-    for (at, _) in firsts.values() {
-        *on_occasion.entry(occasion(at.micros())).or_default() += 1;
-    }
+    let on_occasion = firsts.values().counts_by(|(at, _)| occasion(at.micros()));
     let mut firsts: Vec<First> = firsts
         .iter()
         .map(|(subject, (at, batch))| {
             let at = at.micros();
-            let at_once = on_occasion[&occasion(at)].max(*batch);
-            let dated = if at_once > MAX_OCCASION_FLAGS {
-                Dated::Imported
-            } else {
-                Dated::Yes
-            };
+            let at_once = (on_occasion[&occasion(at)] as u64).max(*batch);
+
             First {
                 subject: *subject,
                 at,
-                dated,
+                is_imported: at_once > MAX_OCCASION_FLAGS,
             }
         })
         .collect();
     firsts.sort_by_key(|first| (first.at, first.subject));
-    let imported = firsts
-        .iter()
-        .filter(|first| first.dated == Dated::Imported)
-        .count();
+    let imported = firsts.iter().filter(|first| first.is_imported).count();
     Member {
         issuer: issuer.to_owned(),
         subjects: firsts.len() as u64,
@@ -142,7 +122,7 @@ mod tests {
             let expected = First {
                 subject: 0,
                 at: 5,
-                dated: Dated::Imported,
+                is_imported: true,
             };
             assert_eq!(members[0].firsts, [expected], "turned by {turn}");
         }

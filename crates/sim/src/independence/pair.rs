@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::Span;
 
-use super::observed::{Dated, First, Member, occasion};
+use super::observed::{First, Member, occasion};
 use super::{LAG_LIMIT, SHUFFLE_SPAN};
 
 /// Shares of one occasion are counted in these: one is a whole.
@@ -13,7 +13,7 @@ pub(super) const WHOLE: u64 = 1_000_000_000;
 
 /// When a member first flagged each subject, by the subject's number.
 pub(super) struct Source {
-    firsts: Vec<Option<(i64, Dated)>>,
+    firsts: Vec<Option<First>>,
     /// From its first flag to its last.
     active: Option<(i64, i64)>,
 }
@@ -22,7 +22,7 @@ impl Source {
     pub(super) fn new(member: &Member, subjects: usize) -> Self {
         let mut firsts = vec![None; subjects];
         for first in &member.firsts {
-            firsts[first.subject as usize] = Some((first.at, first.dated));
+            firsts[first.subject as usize] = Some(*first);
         }
         let ends = member.firsts.first().zip(member.firsts.last());
         Self {
@@ -31,30 +31,25 @@ impl Source {
         }
     }
 
-    fn first(&self, subject: u32) -> Option<(i64, Dated)> {
-        self.firsts.get(subject as usize).copied().flatten()
+    fn first(&self, flag: &First) -> Option<First> {
+        self.firsts[flag.subject as usize]
+    }
+
+    /// When the source first flagged the subject of this flag, unless it imported that.
+    fn time(&self, flag: &First) -> Option<i64> {
+        Some(self.first(flag).filter(|it| !it.is_imported)?.at)
     }
 
     /// Whether the source's flag came before this one, and not too long before.
     pub(super) fn leads(&self, flag: &First) -> bool {
-        self.first(flag.subject)
-            .is_some_and(|(before, dated)| dated == Dated::Yes && leads(before, flag.at))
-    }
-
-    /// Whether the source's flag came after this one, and not too long after.
-    fn trails(&self, flag: &First) -> bool {
-        self.first(flag.subject)
-            .is_some_and(|(after, dated)| dated == Dated::Yes && leads(flag.at, after))
+        self.time(flag).is_some_and(|before| leads(before, flag.at))
     }
 
     /// Whether the flag can be compared: it is no import, came while the source was active, and its
     /// subject is not one that the source imported.
     fn comparable(&self, flag: &First) -> bool {
-        let imported = self
-            .first(flag.subject)
-            .is_some_and(|(_, dated)| dated != Dated::Yes);
-        flag.dated == Dated::Yes
-            && !imported
+        !flag.is_imported
+            && self.first(flag).is_none_or(|it| !it.is_imported)
             && self.active.is_some_and(|(from, to)| {
                 from <= flag.at && flag.at <= to.saturating_add(LAG_LIMIT.micros())
             })
@@ -121,14 +116,12 @@ pub(super) fn compare<'a>(flags: impl Iterator<Item = &'a First>, source: &Sourc
     let mut lags = Vec::new();
     for flag in flags.filter(|flag| source.comparable(flag)) {
         comparison.flags += 1;
-        comparison.trailed += u64::from(source.trails(flag));
-        if source.leads(flag) {
-            comparison.led += 1;
-            lags.extend(
-                source
-                    .first(flag.subject)
-                    .map(|(before, _)| flag.at - before),
-            );
+        if let Some(at) = source.time(flag) {
+            comparison.trailed += u64::from(leads(flag.at, at));
+            if leads(at, flag.at) {
+                comparison.led += 1;
+                lags.push(flag.at - at);
+            }
         }
         let occasion = occasion(flag.at);
         let span = flag.at.div_euclid(SHUFFLE_SPAN.micros());
@@ -152,20 +145,13 @@ pub(super) fn compare<'a>(flags: impl Iterator<Item = &'a First>, source: &Sourc
 /// Adds what one span gives: what was, and the average over all orders of its occasions. That is
 /// exact, so nothing is drawn: each occasion is as often in the place of any other.
 fn shuffle(occasions: &BTreeMap<i64, Vec<First>>, source: &Source, sum: &mut Comparison) {
-    let starts: Vec<i64> = occasions
-        .values()
-        .filter_map(|flags| flags.first())
-        .map(|flag| flag.at)
-        .collect();
+    let starts: Vec<i64> = occasions.values().map(|flags| flags[0].at).collect();
     let places = starts.len() as u64;
-    for flags in occasions.values() {
-        let Some(start) = flags.first().map(|flag| flag.at) else {
-            continue;
-        };
+    for (flags, start) in occasions.values().zip(&starts) {
         let mut led = 0;
         let mut led_places = 0;
         for flag in flags {
-            let Some((before, Dated::Yes)) = source.first(flag.subject) else {
+            let Some(before) = source.time(flag) else {
                 continue;
             };
             led += u64::from(leads(before, flag.at));

@@ -1,5 +1,7 @@
 //! What the other members let expect of a pair.
 
+use itertools::Itertools as _;
+
 use super::MIN_OTHERS;
 
 /// The shares of all pairs that can be compared, in thousandths.
@@ -42,8 +44,7 @@ impl Baseline {
 
 /// The median, if there are enough; of an even count the greater of the two in the middle.
 fn median(shares: impl Iterator<Item = u64>) -> Option<u64> {
-    let mut shares: Vec<u64> = shares.collect();
-    shares.sort_unstable();
+    let shares = shares.sorted_unstable().collect_vec();
     (shares.len() >= MIN_OTHERS).then(|| shares[shares.len() / 2])
 }
 

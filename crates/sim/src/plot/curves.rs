@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use itertools::Itertools as _;
+
 use super::frame::{Frame, Look, XLabel, above_legend, curve_on, legend, thin_on};
 use super::{PlotError, records, sheet, short};
-use crate::cascade::quantile;
-
-/// The deserved and the undeserved locks of a day, run by run.
-type OfRuns = (Vec<f64>, Vec<f64>);
+use crate::cascade::output::{DAILY_HEADER, LAGS_HEADER};
+use crate::cascade::{QUANTILES, quantile};
 
 /// Where the scale of lags begins, in seconds.
 const FIRST_SECONDS: f64 = 1.0;
@@ -31,21 +31,16 @@ const DURATIONS: [(f64, &str); 10] = [
 /// # Errors
 /// [`PlotError`].
 pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
-    let mut days: BTreeMap<u64, OfRuns> = BTreeMap::new();
-    for (line, fields) in records(daily) {
-        let expected = "run,day,locks_true,locks_wrongful";
-        let bad = PlotError::Line { line, expected };
-        let [_, day, deserved, undeserved] = fields.as_slice() else {
-            return Err(bad);
-        };
-        let (Ok(day), Ok(deserved), Ok(undeserved)) =
-            (day.parse(), deserved.parse(), undeserved.parse())
-        else {
-            return Err(bad);
-        };
-        let runs = days.entry(day).or_default();
-        runs.0.push(deserved);
-        runs.1.push(undeserved);
+    let rows = records(daily, DAILY_HEADER, |[_, day, deserved, undeserved]| {
+        Some((
+            day.parse().ok()?,
+            [deserved.parse().ok()?, undeserved.parse().ok()?],
+        ))
+    })?;
+    // The deserved and the undeserved locks of each day, run by run.
+    let mut days: BTreeMap<u64, Vec<[f64; 2]>> = BTreeMap::new();
+    for (day, locks) in rows {
+        days.entry(day).or_default().push(locks);
     }
     if days.is_empty() {
         return Err(PlotError::Nothing(
@@ -53,17 +48,16 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
         ));
     }
 
-    let curve = |which: fn(&OfRuns) -> &Vec<f64>, q: f64| -> Vec<(f64, f64)> {
+    let curve = |which: usize, q: f64| -> Vec<(f64, f64)> {
         days.iter()
             .map(|(day, runs)| {
-                let mut sorted = which(runs).clone();
-                sorted.sort_unstable_by(f64::total_cmp);
+                let locks = runs.iter().map(|run| run[which]);
+                let sorted = locks.sorted_by(f64::total_cmp).collect_vec();
                 (*day as f64, quantile(&sorted, q).unwrap_or(0.0))
             })
             .collect()
     };
-    let deserved: Vec<_> = [0.05, 0.5, 0.95].map(|q| curve(|runs| &runs.0, q)).into();
-    let undeserved: Vec<_> = [0.05, 0.5, 0.95].map(|q| curve(|runs| &runs.1, q)).into();
+    let [deserved, undeserved] = [0, 1].map(|which| QUANTILES.map(|q| curve(which, q)));
     let top = deserved
         .iter()
         .chain(&undeserved)
@@ -109,17 +103,12 @@ pub fn locks_over_time(daily: &str) -> Result<String, PlotError> {
 /// # Errors
 /// [`PlotError`].
 pub fn lags(lags: &str) -> Result<String, PlotError> {
-    let mut kinds: BTreeMap<String, Vec<f64>> = BTreeMap::new();
-    for (line, fields) in records(lags) {
-        let bad = PlotError::Line {
-            line,
-            expected: "run,kind,lag_s",
-        };
-        let [_, kind, lag] = fields.as_slice() else {
-            return Err(bad);
-        };
-        let lag: f64 = lag.parse().map_err(|_| bad)?;
-        kinds.entry((*kind).to_owned()).or_default().push(lag);
+    let rows = records(lags, LAGS_HEADER, |[_, kind, lag]| {
+        Some((kind, lag.parse().ok()?))
+    })?;
+    let mut kinds: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
+    for (kind, lag) in rows {
+        kinds.entry(kind).or_default().push(lag);
     }
     if kinds.is_empty() {
         return Err(PlotError::Nothing(
@@ -149,7 +138,7 @@ pub fn lags(lags: &str) -> Result<String, PlotError> {
 
         for (row, (kind, mut lags)) in (0..).zip(kinds) {
             lags.sort_unstable_by(f64::total_cmp);
-            let (label, look) = match kind.as_str() {
+            let (label, look) = match kind {
                 "collective_true" => ("first flag to collective lock, deserved", Look::SolidRound),
                 "collective_wrongful" => (
                     "first flag to collective lock, undeserved",

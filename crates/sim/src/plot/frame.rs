@@ -3,12 +3,12 @@
 use plotters::chart::ChartContext;
 use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::{
-    BLACK, Cartesian2d, ChartBuilder, Circle, Color, Cross, DashedLineSeries, IntoFont, LineSeries,
+    BLACK, Cartesian2d, ChartBuilder, Circle, Color, Cross, DashedLineSeries, LineSeries,
     PathElement, SVGBackend, ShapeStyle, Text, TriangleMarker,
 };
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
-use super::{Drawn, FONT, SIZE, Sheet};
+use super::{Drawn, SIZE, Sheet, font};
 
 /// So many marks stand on a curve.
 const MARKS: usize = 12;
@@ -17,20 +17,23 @@ const LEGEND_LINE: u32 = 26;
 /// Where a legend's samples begin and end, in pixels.
 const SAMPLE: (i32, i32) = (90, 140);
 
-pub(super) type Chart<'a> =
-    ChartContext<'a, SVGBackend<'a>, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
+/// A chart with numbers on both axes.
+pub type Chart<'a> = ChartContext<'a, SVGBackend<'a>, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
 
 /// How a curve is told from the others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Look {
+pub enum Look {
+    /// A solid line with dots.
     SolidRound,
+    /// Dashes with crosses.
     DashedCross,
+    /// A dotted line with triangles.
     DottedTriangle,
 }
 
 /// What is written below the lower axis.
 #[derive(Clone, Copy)]
-pub(super) enum XLabel<'a> {
+pub enum XLabel<'a> {
     /// Numbers, where they are round.
     Numbers(&'a dyn Fn(f64) -> String),
     /// These words at these places.
@@ -38,21 +41,31 @@ pub(super) enum XLabel<'a> {
 }
 
 /// Axes and what is written on them.
-pub(super) struct Frame<'a> {
+pub struct Frame<'a> {
+    /// The title.
     pub caption: &'a str,
+    /// The ends of the lower axis.
     pub x: (f64, f64),
+    /// The ends of the left axis.
     pub y: (f64, f64),
+    /// What the lower axis shows.
     pub x_desc: &'a str,
+    /// What the left axis shows.
     pub y_desc: &'a str,
+    /// The labels of the lower axis.
     pub x_label: XLabel<'a>,
+    /// The label of a value on the left axis.
     pub y_label: &'a dyn Fn(f64) -> String,
 }
 
 impl Frame<'_> {
     /// Draws the axes.
-    pub(super) fn chart<'s>(&self, sheet: &Sheet<'s>) -> Drawn<Chart<'s>> {
+    ///
+    /// # Errors
+    /// If the drawing fails.
+    pub fn chart<'s>(&self, sheet: &Sheet<'s>) -> Drawn<Chart<'s>> {
         let mut chart = ChartBuilder::on(sheet)
-            .caption(self.caption, (FONT, 22).into_font())
+            .caption(self.caption, font(22))
             .margin(18)
             .x_label_area_size(48)
             .y_label_area_size(78)
@@ -62,7 +75,7 @@ impl Frame<'_> {
         mesh.x_desc(self.x_desc)
             .y_desc(self.y_desc)
             .y_label_formatter(&y_label)
-            .label_style((FONT, 15).into_font())
+            .label_style(font(15))
             .light_line_style(BLACK.mix(0.05))
             .bold_line_style(BLACK.mix(0.15));
         match self.x_label {
@@ -91,7 +104,7 @@ impl Frame<'_> {
             chart.draw_series([line])?;
             let (left, low) = chart.backend_coord(&(*x, bottom));
             let below = Pos::new(HPos::Center, VPos::Top);
-            let style = (FONT, 15).into_font().color(&BLACK).pos(below);
+            let style = font(15).color(&BLACK).pos(below);
             sheet.draw(&Text::new(word.clone(), (left, low + 10), style))?;
         }
         Ok(())
@@ -99,7 +112,7 @@ impl Frame<'_> {
 }
 
 /// The height of what stands above a legend of so many lines.
-pub(super) fn above_legend(lines: usize) -> u32 {
+pub fn above_legend(lines: usize) -> u32 {
     SIZE.1 - LEGEND_LINE * u32::try_from(lines).unwrap_or(1) - 10
 }
 
@@ -120,7 +133,10 @@ fn line() -> ShapeStyle {
 }
 
 /// Draws a curve with its marks.
-pub(super) fn curve_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) -> Drawn<()> {
+///
+/// # Errors
+/// If the drawing fails.
+pub fn curve_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) -> Drawn<()> {
     match look.dashes() {
         None => chart.draw_series(LineSeries::new(curve.iter().copied(), line()))?,
         Some((dash, gap)) => chart.draw_series(DashedLineSeries::new(
@@ -160,7 +176,10 @@ pub(super) fn thin_on(chart: &mut Chart<'_>, curve: &[(f64, f64)], look: Look) -
 }
 
 /// Draws a line of the legend.
-pub(super) fn legend(sheet: &Sheet<'_>, row: i32, label: &str, look: Look) -> Drawn<()> {
+///
+/// # Errors
+/// If the drawing fails.
+pub fn legend(sheet: &Sheet<'_>, row: i32, label: &str, look: Look) -> Drawn<()> {
     let y = row * i32::try_from(LEGEND_LINE)? + 12;
     let (dash, gap) = look.dashes().unwrap_or((SAMPLE.1 - SAMPLE.0, 1));
     let mut from = SAMPLE.0;
@@ -175,11 +194,7 @@ pub(super) fn legend(sheet: &Sheet<'_>, row: i32, label: &str, look: Look) -> Dr
         Look::DashedCross => sheet.draw(&Cross::new(middle, 5, line()))?,
         Look::DottedTriangle => sheet.draw(&TriangleMarker::new(middle, 6, BLACK.filled()))?,
     }
-    let text = Text::new(
-        label.to_owned(),
-        (SAMPLE.1 + 12, y - 8),
-        (FONT, 15).into_font(),
-    );
+    let text = Text::new(label.to_owned(), (SAMPLE.1 + 12, y - 8), font(15));
     sheet.draw(&text)?;
     Ok(())
 }

@@ -1,9 +1,10 @@
 //! The frontier: what containment costs in wrongful locks, policy by policy.
 
-use plotters::prelude::{BLACK, Circle, Color, DashedLineSeries, IntoFont, PathElement, Text};
+use itertools::Itertools as _;
+use plotters::prelude::{BLACK, Circle, Color, DashedLineSeries, PathElement, Text};
 
 use super::frame::{Frame, XLabel, above_legend};
-use super::{Drawn, FONT, PlotError, Sheet, bottom, sheet, short, unit};
+use super::{Drawn, PlotError, Sheet, bottom, font, sheet, short, unit};
 use crate::cascade::{Point, best};
 
 /// The most points that are named below the picture.
@@ -56,19 +57,16 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
         };
         let mut chart = frame.chart(&upper)?;
 
-        let mut line: Vec<(f64, f64)> = places
+        let line = places
             .iter()
             .filter(|(index, ..)| best.contains(index))
             .map(|(_, x, y)| (x.value, y.value))
-            .collect();
-        line.sort_unstable_by(|one, other| one.0.total_cmp(&other.0));
+            .sorted_unstable_by(|one, other| one.0.total_cmp(&other.0));
         chart.draw_series(DashedLineSeries::new(line, 6, 4, BLACK.stroke_width(1)))?;
 
         for (index, x, y) in &places {
-            let low = x.low.max(0.0);
-            let high = x.high;
             let bars = [
-                vec![(low, y.value), (high, y.value)],
+                vec![(x.low.max(0.0), y.value), (x.high, y.value)],
                 vec![(x.value, y.low.max(bottom)), (x.value, y.high)],
             ];
             chart.draw_series(bars.map(|bar| PathElement::new(bar, BLACK.mix(0.4))))?;
@@ -80,13 +78,12 @@ pub fn frontier(points: &[Point], contained: &str, wrongful: &str) -> Result<Str
             chart.draw_series([Circle::new((x.value, y.value), 5, style)])?;
         }
 
-        let pixel = |(x, y): (f64, f64)| chart.backend_coord(&(x, y));
         let spots = places
             .iter()
-            .map(|(index, x, y)| (*index, pixel((x.value, y.value))));
+            .map(|(index, x, y)| (*index, chart.backend_coord(&(x.value, y.value))));
         for ((x, y), names) in marks(spots) {
             // Below and to the right: the best points' line runs up from left to right.
-            upper.draw(&Text::new(names, (x + 9, y + 5), (FONT, 14).into_font()))?;
+            upper.draw(&Text::new(names, (x + 9, y + 5), font(14)))?;
         }
         names(&lower, points, &best)
     })
@@ -113,13 +110,7 @@ fn marks(spots: impl Iterator<Item = (usize, (i32, i32))>) -> Vec<((i32, i32), S
 
 /// Writes which number is which point.
 fn names(sheet: &Sheet<'_>, points: &[Point], best: &[usize]) -> Drawn<()> {
-    let differs = |key: &str| {
-        let value = |point: &Point| {
-            let found = point.settings.iter().find(|setting| setting.key == key);
-            found.map(|setting| setting.value.clone())
-        };
-        points.iter().any(|point| value(point) != value(&points[0]))
-    };
+    let differs = |key: &str| !points.iter().map(|it| it.setting(key)).all_equal();
     for (index, point) in points.iter().enumerate().take(MOST_NAMED) {
         let row = i32::try_from(index / 2)?;
         let column = i32::try_from(index % 2)?;
@@ -131,7 +122,7 @@ fn names(sheet: &Sheet<'_>, points: &[Point], best: &[usize]) -> Drawn<()> {
         };
         let text = format!("{}  {}{mark}{more}", index + 1, point.label(differs));
         let at = (60 + column * 440, row * NAME_LINE + 4);
-        sheet.draw(&Text::new(text, at, (FONT, 14).into_font()))?;
+        sheet.draw(&Text::new(text, at, font(14)))?;
     }
     Ok(())
 }

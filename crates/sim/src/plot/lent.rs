@@ -4,12 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::Time;
-use plotters::prelude::{BLACK, Color, IntoFont, Polygon, Text};
+use itertools::Itertools as _;
+use plotters::prelude::{BLACK, Color, Polygon, Text};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
 use super::frame::{Chart, Frame, Look, XLabel, curve_on};
-use super::{Drawn, FONT, PlotError, SIZE, Sheet, records, sheet, short};
+use super::{Drawn, PlotError, SIZE, Sheet, font, records, sheet, short};
 use crate::cascade::Point;
+use crate::cascade::output::LENT_HEADER;
 
 /// The height of what stands below the picture, in pixels.
 const BELOW: u32 = 84;
@@ -75,11 +77,7 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         .map(|at| (at, clock(at, step)))
         .collect();
 
-    let column = |name: &str| {
-        point
-            .summary(name)
-            .map_or(0.0, |summary| summary.mean.value)
-    };
+    let column = |name: &str| point.mean(name).unwrap_or(0.0);
     let caption = match whole(column("ring_persons")).as_str() {
         "1" => "Money lent to somebody who never pays it back".to_owned(),
         count => format!("Money lent to {count} people who never pay it back"),
@@ -122,8 +120,8 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         labels(&upper, &chart, until, (alone, together))?;
 
         let honest = whole(column("honest_persons"));
-        let asked = column("honest_asked");
-        let refused = column("honest_refused");
+        let asked = whole(column("honest_asked"));
+        let refused = whole(column("honest_refused"));
         let runs = match point.runs {
             1 => String::new(),
             runs => format!(" (all figures: means of {runs} runs)"),
@@ -131,13 +129,11 @@ pub fn money_lent(lent: &str, points: &[Point]) -> Result<String, PlotError> {
         let cost = [
             format!("What it cost the {honest} people who do pay back{runs}:"),
             format!(
-                "{} were asked one question more, {} were refused or offered less.",
-                whole(asked),
-                whole(refused)
+                "{asked} were asked one question more, {refused} were refused or offered less."
             ),
         ];
         for (row, line) in (0..).zip(cost) {
-            lower.draw(&Text::new(line, (96, 6 + row * 30), (FONT, 21).into_font()))?;
+            lower.draw(&Text::new(line, (96, 6 + row * 30), font(21)))?;
         }
         Ok(())
     })
@@ -156,11 +152,11 @@ fn labels(
     let write = |y: i32, lines: [&str; 2]| {
         for (row, (line, size)) in (0..).zip(lines.into_iter().zip([21, 15])) {
             let side = Pos::new(HPos::Left, VPos::Center);
-            let font = (FONT, size).into_font().color(&BLACK).pos(side);
+            let style = font(size).color(&BLACK).pos(side);
             sheet.draw(&Text::new(
                 line.to_owned(),
                 (right + 14, y - 10 + 20 * row),
-                font,
+                style,
             ))?;
         }
         Drawn::Ok(())
@@ -190,24 +186,15 @@ fn labels(
 
 /// What was lent until each minute: the mean over runs.
 fn mean(text: &str) -> Result<Lent, PlotError> {
+    let rows = records(text, LENT_HEADER, |[run, time, alone, together]| {
+        let second = time.parse::<Time>().ok()?.micros() / 1_000_000;
+        Some((run, second, [alone.parse().ok()?, together.parse().ok()?]))
+    })?;
     let mut runs: BTreeMap<&str, Lent> = BTreeMap::new();
-    for (line, fields) in records(text) {
-        let bad = PlotError::Line {
-            line,
-            expected: "run,time,ring_lent_alone,ring_lent",
-        };
-        let [run, time, alone, together] = fields.as_slice() else {
-            return Err(bad);
-        };
-        let (Ok(time), Ok(alone), Ok(together)) =
-            (time.parse::<Time>(), alone.parse(), together.parse())
-        else {
-            return Err(bad);
-        };
-        runs.entry(run)
-            .or_default()
-            .insert(time.micros() / 1_000_000, [alone, together]);
+    for (run, second, lent) in rows {
+        runs.entry(run).or_default().insert(second, lent);
     }
+
     let times: BTreeSet<i64> = runs.values().flat_map(|run| run.keys().copied()).collect();
     let count = runs.len().max(1) as f64;
     let at = |time: i64| {
@@ -257,12 +244,6 @@ fn money(amount: f64) -> String {
 /// A whole number with a comma between thousands.
 fn whole(number: f64) -> String {
     let digits = format!("{number:.0}");
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    let thousands = digits.as_bytes().rchunks(3).rev();
+    thousands.map(String::from_utf8_lossy).join(",")
 }

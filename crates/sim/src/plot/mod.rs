@@ -2,23 +2,20 @@
 #![allow(clippy::float_arithmetic, clippy::cast_precision_loss)]
 
 mod curves;
-mod frame;
+pub mod frame;
 mod frontier;
-mod growth;
 mod lent;
 mod phase;
-mod years;
 
 pub use curves::{lags, locks_over_time};
 pub use frontier::frontier;
-pub use growth::{Growing, growth};
 pub use lent::money_lent;
 pub use phase::phase;
-pub use years::{Series, over_years};
 
+use itertools::Itertools as _;
 use plotters::coord::Shift;
 use plotters::drawing::DrawingArea;
-use plotters::prelude::{IntoDrawingArea, SVGBackend, WHITE};
+use plotters::prelude::{FontDesc, IntoDrawingArea, IntoFont, SVGBackend, WHITE};
 
 use crate::cascade::{Estimate, NET, column};
 
@@ -43,38 +40,46 @@ pub enum PlotError {
 
 /// Width and height in pixels.
 const SIZE: (u32, u32) = (960, 600);
-/// The font of everything.
-const FONT: &str = "sans-serif";
 
-type Sheet<'a> = DrawingArea<SVGBackend<'a>, Shift>;
-type Drawn<T> = Result<T, Box<dyn std::error::Error>>;
+/// An area to draw on.
+pub type Sheet<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+/// The result of drawing.
+pub type Drawn<T> = Result<T, Box<dyn std::error::Error>>;
 
 /// Draws on a sheet and gives the SVG.
-fn sheet(draw: impl FnOnce(&Sheet<'_>) -> Drawn<()>) -> Result<String, PlotError> {
+///
+/// # Errors
+/// [`PlotError::Drawing`].
+pub fn sheet(draw: impl FnOnce(&Sheet<'_>) -> Drawn<()>) -> Result<String, PlotError> {
     sheet_of(SIZE, draw)
 }
 
 /// The same on a sheet of another size.
-fn sheet_of(
+///
+/// # Errors
+/// [`PlotError::Drawing`].
+pub fn sheet_of(
     size: (u32, u32),
     draw: impl FnOnce(&Sheet<'_>) -> Drawn<()>,
 ) -> Result<String, PlotError> {
     let mut svg = String::new();
-    {
-        let sheet = SVGBackend::with_string(&mut svg, size).into_drawing_area();
-        sheet
-            .fill(&WHITE)
-            .map_err(|error| PlotError::Drawing(error.to_string()))?;
-        draw(&sheet).map_err(|error| PlotError::Drawing(error.to_string()))?;
-        sheet
-            .present()
-            .map_err(|error| PlotError::Drawing(error.to_string()))?;
-    }
+    let render = |svg| -> Drawn<()> {
+        let sheet = SVGBackend::with_string(svg, size).into_drawing_area();
+        sheet.fill(&WHITE)?;
+        draw(&sheet)?;
+        Ok(sheet.present()?)
+    };
+    render(&mut svg).map_err(|error| PlotError::Drawing(error.to_string()))?;
     Ok(svg)
 }
 
+/// The font of everything, in this size.
+fn font(size: i32) -> FontDesc<'static> {
+    ("sans-serif", size).into_font()
+}
+
 /// A number as it is read best: without needless decimals.
-fn short(number: f64) -> String {
+pub fn short(number: f64) -> String {
     let size = number.abs();
     if size >= 100_000.0 {
         format!("{number:.1e}")
@@ -100,12 +105,18 @@ fn unit(name: &str) -> &'static str {
     column(name).map_or("", |column| column.unit)
 }
 
-/// The lines of a CSV file without quotes, but for its header, with their numbers from 1.
-fn records(text: &str) -> impl Iterator<Item = (usize, Vec<&str>)> {
-    let lines = text
-        .lines()
-        .enumerate()
-        .skip(1)
-        .filter(|(_, line)| !line.is_empty());
-    lines.map(|(index, line)| (index + 1, line.split(',').collect()))
+/// What `parse` makes of each line of a CSV file without quotes, after its header, which is `expected`.
+fn records<'a, T, const N: usize>(
+    text: &'a str,
+    expected: &'static str,
+    parse: impl Fn([&'a str; N]) -> Option<T>,
+) -> Result<Vec<T>, PlotError> {
+    let lines = text.lines().zip(1..).skip(1);
+    lines
+        .filter(|(text, _)| !text.is_empty())
+        .map(|(text, line)| {
+            let record = text.split(',').collect_array().and_then(&parse);
+            record.ok_or(PlotError::Line { line, expected })
+        })
+        .collect()
 }

@@ -1,10 +1,11 @@
 //! Phase diagrams: how one column depends on one or two settings.
 
-use plotters::prelude::{BLACK, Color, IntoFont, PathElement, Rectangle, Text, WHITE};
+use itertools::Itertools as _;
+use plotters::prelude::{BLACK, Color, PathElement, Rectangle, Text, WHITE};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
 use super::frame::{Frame, Look, XLabel, curve_on};
-use super::{FONT, PlotError, SIZE, bottom, sheet, short, unit};
+use super::{PlotError, SIZE, bottom, font, sheet, short, unit};
 use crate::cascade::Point;
 
 /// The most values of a setting that a diagram shows.
@@ -14,25 +15,24 @@ const DARKEST: f64 = 0.75;
 /// From this share of the greatest value on a cell is dark.
 const DARK: f64 = 0.6;
 
+/// A setting that varies.
+struct Axis<'a> {
+    key: &'a str,
+    values: Vec<&'a str>,
+}
+
 /// Draws the mean of a column over the values of one or two settings. With one it is a curve with its
 /// confidence interval, with two a field of cells, each with its number.
 ///
 /// # Errors
 /// [`PlotError`], also where not one or two settings take more than one value.
 pub fn phase(points: &[Point], column: &str) -> Result<String, PlotError> {
-    let keys: Vec<&str> = points.first().map_or_default(|point| {
-        point
-            .settings
-            .iter()
-            .map(|setting| setting.key.as_str())
-            .collect()
-    });
-    let axes: Vec<(&str, Vec<&str>)> = keys
-        .iter()
-        .map(|key| (*key, values(points, key)))
-        .filter(|(_, values)| values.len() > 1)
-        .collect();
-    if axes.iter().any(|(_, values)| values.len() > MOST_VALUES) {
+    let settings = points.iter().take(1).flat_map(|point| &point.settings);
+    let axes = settings
+        .map(|setting| Axis::of(points, &setting.key))
+        .filter(|axis| axis.values.len() > 1)
+        .collect_vec();
+    if axes.iter().any(|axis| axis.values.len() > MOST_VALUES) {
         return Err(PlotError::Nothing(format!(
             "expected at most {MOST_VALUES} values of a setting"
         )));
@@ -47,31 +47,25 @@ pub fn phase(points: &[Point], column: &str) -> Result<String, PlotError> {
     }
 }
 
-fn values<'a>(points: &'a [Point], key: &str) -> Vec<&'a str> {
-    let mut values = Vec::new();
-    for point in points {
-        let found = point.settings.iter().find(|setting| setting.key == key);
-        if let Some(setting) = found
-            && !values.contains(&setting.value.as_str())
-        {
-            values.push(&setting.value);
+impl<'a> Axis<'a> {
+    fn of(points: &'a [Point], key: &'a str) -> Self {
+        let values = points.iter().filter_map(|point| point.setting(key));
+        Self {
+            key,
+            values: values.unique().collect(),
         }
     }
-    values
+
+    fn place(&self, point: &Point) -> Option<usize> {
+        let value = point.setting(self.key)?;
+        self.values.iter().position(|it| *it == value)
+    }
 }
 
-fn place(point: &Point, axis: &(&str, Vec<&str>)) -> Option<usize> {
-    let setting = point
-        .settings
-        .iter()
-        .find(|setting| setting.key == axis.0)?;
-    axis.1.iter().position(|value| *value == setting.value)
-}
-
-fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<String, PlotError> {
+fn curve(points: &[Point], column: &str, axis: &Axis<'_>) -> Result<String, PlotError> {
     let found: Vec<_> = points
         .iter()
-        .filter_map(|point| Some((place(point, axis)? as f64, point.summary(column)?.mean)))
+        .filter_map(|point| Some((axis.place(point)? as f64, point.summary(column)?.mean)))
         .collect();
     if found.is_empty() {
         return Err(PlotError::Nothing(format!(
@@ -81,9 +75,9 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
 
     let top = found.iter().map(|(_, mean)| mean.high).fold(1e-9, f64::max) * 1.1;
     let bottom = bottom(column, found.iter().map(|(_, mean)| mean));
-    let last = (axis.1.len() - 1) as f64;
+    let last = (axis.values.len() - 1) as f64;
     let names: Vec<(f64, String)> = axis
-        .1
+        .values
         .iter()
         .enumerate()
         .map(|(index, name)| (index as f64, (*name).to_owned()))
@@ -91,10 +85,10 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
 
     sheet(|sheet| {
         let frame = Frame {
-            caption: &format!("{column} by {}", axis.0),
+            caption: &format!("{column} by {}", axis.key),
             x: (-0.3, last + 0.3),
             y: (bottom, top),
-            x_desc: axis.0,
+            x_desc: axis.key,
             y_desc: &format!("{column} ({}, mean and 95 % interval)", unit(column)),
             x_label: XLabel::Words(&names),
             y_label: &short,
@@ -116,14 +110,14 @@ fn curve(points: &[Point], column: &str, axis: &(&str, Vec<&str>)) -> Result<Str
 fn field(
     points: &[Point],
     column: &str,
-    down: &(&str, Vec<&str>),
-    across: &(&str, Vec<&str>),
+    down: &Axis<'_>,
+    across: &Axis<'_>,
 ) -> Result<String, PlotError> {
     let found: Vec<(usize, usize, f64)> = points
         .iter()
         .filter_map(|point| {
-            let value = point.summary(column)?.mean.value;
-            Some((place(point, down)?, place(point, across)?, value))
+            let value = point.mean(column)?;
+            Some((down.place(point)?, across.place(point)?, value))
         })
         .collect();
     if found.is_empty() {
@@ -138,32 +132,18 @@ fn field(
     let top = 60;
     let right = pixels(SIZE.0) - 30;
     let bottom = pixels(SIZE.1) - 80;
-    let rows = down.1.len();
-    let columns = across.1.len();
-    let edge = |from: i32, to: i32, index: usize, count: usize| {
-        let share = index as f64 / count as f64;
-        #[allow(clippy::cast_possible_truncation)]
-        let step = (f64::from(to - from) * share).round() as i32;
-        from + step
-    };
+
+    let xs = edges(left, right, across.values.len());
+    let ys = edges(top, bottom, down.values.len());
+    let between = |edges: &[i32], index: usize| i32::midpoint(edges[index], edges[index + 1]);
     let middle = Pos::new(HPos::Center, VPos::Center);
 
     sheet(|sheet| {
-        let font = |size: i32| (FONT, size).into_font();
         let caption = format!("{column} ({}, mean): darker is more", unit(column));
         sheet.draw(&Text::new(caption, (left, 20), font(22)))?;
 
-        for (row, at, value) in &found {
-            let corners = [
-                (
-                    edge(left, right, *at, columns),
-                    edge(top, bottom, *row, rows),
-                ),
-                (
-                    edge(left, right, at + 1, columns),
-                    edge(top, bottom, row + 1, rows),
-                ),
-            ];
+        for &(row, at, value) in &found {
+            let corners = [(xs[at], ys[row]), (xs[at + 1], ys[row + 1])];
             let share = (value - least) / (most - least);
             sheet.draw(&Rectangle::new(
                 corners,
@@ -172,39 +152,30 @@ fn field(
             sheet.draw(&Rectangle::new(corners, BLACK.stroke_width(1)))?;
             let ink = if share > DARK { WHITE } else { BLACK };
             let style = font(15).color(&ink).pos(middle);
-            let center = (
-                i32::midpoint(corners[0].0, corners[1].0),
-                i32::midpoint(corners[0].1, corners[1].1),
-            );
-            sheet.draw(&Text::new(short(*value), center, style))?;
+            let center = (between(&xs, at), between(&ys, row));
+            sheet.draw(&Text::new(short(value), center, style))?;
         }
 
-        for (row, value) in down.1.iter().enumerate() {
-            let y = i32::midpoint(
-                edge(top, bottom, row, rows),
-                edge(top, bottom, row + 1, rows),
-            );
+        for (row, value) in down.values.iter().enumerate() {
+            let y = between(&ys, row);
             let style = font(15)
                 .color(&BLACK)
                 .pos(Pos::new(HPos::Right, VPos::Center));
             sheet.draw(&Text::new((*value).to_owned(), (left - 8, y), style))?;
         }
-        for (at, value) in across.1.iter().enumerate() {
-            let x = i32::midpoint(
-                edge(left, right, at, columns),
-                edge(left, right, at + 1, columns),
-            );
+        for (at, value) in across.values.iter().enumerate() {
+            let x = between(&xs, at);
             let style = font(15).color(&BLACK).pos(middle);
             sheet.draw(&Text::new((*value).to_owned(), (x, bottom + 16), style))?;
         }
 
         sheet.draw(&Text::new(
-            format!("down: {}", down.0),
+            format!("down: {}", down.key),
             (left, bottom + 34),
             font(15),
         ))?;
         sheet.draw(&Text::new(
-            format!("across: {}", across.0),
+            format!("across: {}", across.key),
             (left, bottom + 54),
             font(15),
         ))?;
@@ -214,4 +185,13 @@ fn field(
 
 fn pixels(size: u32) -> i32 {
     i32::try_from(size).unwrap_or(i32::MAX)
+}
+
+/// Where each of `count` equal cells begins, and where the last one ends, in pixels.
+#[allow(clippy::cast_possible_truncation)]
+fn edges(from: i32, to: i32, count: usize) -> Vec<i32> {
+    let shares = (0..=count).map(|index| index as f64 / count as f64);
+    shares
+        .map(|share| from + (f64::from(to - from) * share).round() as i32)
+        .collect()
 }

@@ -1,13 +1,11 @@
 //! The same answered in full: every member's timeline over everybody's receipts.
 
-use std::collections::BTreeSet;
+use interlock_record::Measure;
+use interlock_rules::evidence::Evidence;
+use interlock_rules::policy::Policy;
+use itertools::Itertools as _;
 
-use interlock_record::{Measure, MemberId};
-use interlock_rules::evidence::{Evidence, Flag, Receipt, ReceiptBasis};
-use interlock_rules::policy::{Policy, Schedule};
-use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
-
-use crate::plain::{member, position, second};
+use crate::plain::{flag, position, receipt, second, timeline_of};
 
 /// The wave in which each member's own timeline first locks, given the waves in which all sent their
 /// receipts and a flag of each of `issuers` before the first: a member of wave `w` sends its receipt
@@ -16,49 +14,22 @@ use crate::plain::{member, position, second};
 /// Waves to which everybody's own timeline leads again are the ones that come about: what is announced
 /// at a second rests on what was said up to it.
 pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -> Vec<Option<u32>> {
-    let numbers = || 0_u32..;
-    let members: BTreeSet<MemberId> = numbers().take(policies.len()).map(member).collect();
-    let flags: Vec<Flag> = issuers
-        .iter()
-        .map(|number| crate::plain::flag(position(*number, 0)))
-        .collect();
-    let mut receipts: Vec<Receipt> = numbers()
-        .zip(waves)
-        .filter_map(|(number, wave)| {
-            let position = position(number, (*wave)? + 1);
-            Some(Receipt {
-                position,
-                measure: Measure::Lock,
-                ground: ReceiptBasis::Unnamed,
-            })
-        })
-        .collect();
-    receipts.sort_unstable_by_key(|receipt| receipt.position);
+    let flags = issuers.iter().map(|number| flag(position(*number, 0)));
+    let sent =
+        |(number, wave): (u32, &Option<u32>)| Some(receipt(number, (*wave)? + 1, Measure::Lock));
+    let receipts = (0..).zip(waves).filter_map(sent);
     let evidence = Evidence {
-        flags,
-        receipts,
+        flags: flags.collect(),
+        receipts: receipts.sorted_by_key(|it| it.position).collect(),
         ..Evidence::default()
     };
 
+    let members = u32::try_from(policies.len()).unwrap_or(u32::MAX);
     let last = waves.iter().flatten().max().map_or(0, |last| last + 2);
-    let wave_of = |(number, policy): (u32, &Policy)| {
-        let policies = Schedule::constant(policy.clone());
-        let view = Perspective::Member(member(number));
-        let timeline = timeline(
-            &EvaluationContext {
-                policies: &policies,
-                members: &members,
-                view,
-            },
-            &evidence,
-        );
-        let locks = timeline
-            .transitions
-            .into_iter()
-            .find(|step| step.to >= Measure::Lock)?
-            .at;
-        (0..=last).find(|wave| second(*wave) == locks)
+    let wave_of = |(number, policy)| {
+        let steps = timeline_of(number, members, policy, &evidence).transitions;
+        let lock = steps.iter().find(|step| step.to >= Measure::Lock)?;
+        (0..=last).find(|wave| second(*wave) == lock.at)
     };
-
-    numbers().zip(policies).map(wave_of).collect()
+    (0..).zip(policies).map(wave_of).collect()
 }

@@ -10,9 +10,8 @@ use std::sync::Arc;
 
 use interlock_record::Measure;
 use interlock_rules::policy::{Policy, Schedule};
-use interlock_rules::timeline::{
-    EvaluationContext, MeasureTotals, Perspective, entered, peer_permille, timeline,
-};
+use interlock_rules::timeline::{MeasureTotals, entered, peer_permille};
+use itertools::Itertools as _;
 
 pub use by_timelines::lock_waves;
 
@@ -43,21 +42,11 @@ impl Thresholds {
             )
         };
         // More peers that act never make a rule unmet, so the first number that does is found by halves.
+        let numbers: Vec<u32> = (0..=most).collect();
         let least = |peers: u32| {
-            if !locks(peers, peers) {
-                return NEVER;
-            }
-            let mut from = 0;
-            let mut to = peers;
-            while from < to {
-                let middle = from + (to - from) / 2;
-                if locks(middle, peers) {
-                    to = middle;
-                } else {
-                    from = middle + 1;
-                }
-            }
-            from
+            let possible = &numbers[..=peers as usize];
+            let enough = possible.partition_point(|acting| !locks(*acting, peers));
+            possible.get(enough).copied().unwrap_or(NEVER)
         };
         Self {
             by_peers: (0..=most).map(least).collect(),
@@ -68,20 +57,8 @@ impl Thresholds {
     /// to `most` peers.
     pub fn of_flags(policy: &Policy, most: u32) -> Self {
         let policies = Schedule::constant(policy.clone());
-        let mut least = NEVER;
-        for flags in 0..=most {
-            let (members, evidence) = plain::flagged(flags);
-            let setting = EvaluationContext {
-                policies: &policies,
-                members: &members,
-                view: Perspective::Consortium,
-            };
-            let steps = timeline(&setting, &evidence).transitions;
-            if steps.iter().any(|step| step.to >= Measure::Lock) {
-                least = flags;
-                break;
-            }
-        }
+        let least = (0..=most).find(|flags| plain::locks(&policies, 0..*flags));
+        let least = least.unwrap_or(NEVER);
         Self {
             by_peers: (0..=most)
                 .map(|peers| if least <= peers { least } else { NEVER })
@@ -153,16 +130,10 @@ impl Spread {
     /// Who locked in the last run, in waves: each consists of those that lock by what the waves
     /// before it did.
     pub fn waves(&self) -> impl Iterator<Item = &[u32]> {
-        let ends = self
-            .waves
-            .iter()
-            .skip(1)
-            .copied()
-            .chain([self.locked.len()]);
-        self.waves
-            .iter()
-            .zip(ends)
-            .map(|(from, to)| &self.locked[*from..to])
+        let edges = self.waves.iter().copied().chain([self.locked.len()]);
+        edges
+            .tuple_windows()
+            .map(|(from, to)| &self.locked[from..to])
     }
 }
 

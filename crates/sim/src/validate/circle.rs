@@ -6,7 +6,7 @@
 //! flags freeze at all 20 lenders. Without those consequences, they would catch up a week after the withdrawal.
 
 use super::small_cases::{FLAGGED, MISTAKE, MONTHLY, TWO_LENDERS, alone_and_sharing, read};
-use super::{Case, Row, exact};
+use super::{Row, exact};
 use crate::cascade::GENERATIONS;
 
 const PEOPLE: u32 = 20;
@@ -78,13 +78,7 @@ pub(super) fn rows() -> Vec<Row> {
                     circle.what
                 );
                 let expected = f64::from(PEOPLE * expected[generation]);
-                rows.push(exact(
-                    Case::Circle,
-                    what,
-                    expected,
-                    found[generation] as f64,
-                    1,
-                ));
+                rows.push(exact(what, expected, found[generation] as f64, 1));
             }
         }
     }

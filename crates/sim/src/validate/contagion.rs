@@ -7,7 +7,7 @@
 
 use super::arithmetic::share_that_locks;
 use super::watts::thresholds as watts_thresholds;
-use super::{Case, Expected, Means, Repeat, Row, policy, share};
+use super::{Expected, Means, Repeat, Row, policy, share};
 use crate::graph::{Chance, GraphError, erdos_renyi};
 use crate::spread::{Spread, Thresholds};
 use interlock_trials::dice::Dice;
@@ -20,7 +20,7 @@ const QUICK_RUNS: u32 = 2;
 pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
     let repeat = Repeat::of(means, FULL_RUNS, QUICK_RUNS);
     let thresholds = watts_thresholds(180);
-    let wider = (f64::from(FULL_RUNS) / f64::from(repeat.runs)).sqrt();
+
     let mut rows = Vec::new();
     for (z, first_permille, size) in [
         (4, 10, Some(0.98039)),
@@ -28,50 +28,32 @@ pub(super) fn from_a_share(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
         (8, 5, None),
         (8, 10, Some(0.99967)),
     ] {
-        let sizes = sizes(z, first_permille * NODES / 1_000, &thresholds, repeat)?;
-        let of = format!(
-            "z = {z}, φ = 0.18, a share of {} first",
-            f64::from(first_permille) / 1_000.0
-        );
-
-        let mean = sizes.iter().sum::<f64>() / f64::from(repeat.runs);
-        let greatest = sizes.into_iter().fold(0.0, f64::max);
-        let (what, expected, found) = match size {
-            Some(value) => {
-                let expected = Expected::Near {
-                    value,
-                    within: 0.003 * wider,
-                };
-                (format!("{of}: mean share that locks"), expected, mean)
-            }
-            None => (
-                format!("{of}: greatest share that locks"),
-                Expected::Below(0.1),
-                greatest,
-            ),
+        let sizes = sizes_by_degree(z, first_permille * NODES / 1_000, &thresholds, repeat)?;
+        let first = f64::from(first_permille) / 1_000.0;
+        let of = format!("z = {z}, φ = 0.18, a share of {first} first");
+        let expected = |within| {
+            size.map_or(Expected::Below(0.1), |value| Expected::Near {
+                value,
+                within,
+            })
         };
-        let found = Some(found);
+
+        let (word, found) = match size {
+            Some(_) => ("mean", sizes.iter().sum::<f64>() / f64::from(repeat.runs)),
+            None => ("greatest", sizes.into_iter().fold(0.0, f64::max)),
+        };
         rows.push(Row {
-            case: Case::GleesonCahalane,
-            what,
-            expected,
-            found,
+            what: format!("{of}: {word} share that locks"),
+            expected: expected(0.003 * repeat.wider),
+            found: Some(found),
             runs: repeat.runs,
         });
 
         let needed = |peers| thresholds.of_peers(peers);
-        let first = f64::from(first_permille) / 1_000.0;
         let solved = share_that_locks(f64::from(z), first, needed, MOST_PEERS);
         rows.push(Row {
-            case: Case::GleesonCahalane,
             what: format!("{of}: by the equations"),
-            expected: match size {
-                Some(value) => Expected::Near {
-                    value,
-                    within: 0.000_005,
-                },
-                None => Expected::Below(0.1),
-            },
+            expected: expected(0.000_005),
             found: Some(solved),
             runs: 1,
         });
@@ -87,19 +69,16 @@ pub(super) fn by_issuers(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
         let policy = policy("", &[&format!("issuers = {k}")]);
         let thresholds = Thresholds::of_flags(&policy, MOST_PEERS);
         for (first, expected) in [(few, Expected::Below(0.1)), (enough, Expected::Above(0.99))] {
-            let sizes = sizes(PEERS, first * (NODES / 10_000), &thresholds, repeat)?;
-            let greatest = sizes.iter().copied().fold(0.0, f64::max);
-            let least = sizes.iter().copied().fold(1.0, f64::min);
+            let sizes = sizes_by_degree(PEERS, first * (NODES / 10_000), &thresholds, repeat)?;
             let (word, found) = match expected {
-                Expected::Below(_) => ("greatest", greatest),
-                _ => ("least", least),
+                Expected::Below(_) => ("greatest", sizes.into_iter().fold(0.0, f64::max)),
+                _ => ("least", sizes.into_iter().fold(1.0, f64::min)),
             };
             let first = f64::from(first) / 10_000.0;
             let what =
                 format!("c = {PEERS}, k = {k}, a share of {first} first: {word} share that locks");
             let found = Some(found);
             rows.push(Row {
-                case: Case::Bootstrap,
                 what,
                 expected,
                 found,
@@ -110,22 +89,33 @@ pub(super) fn by_issuers(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
     Ok(rows)
 }
 
-/// What share of members locks in each run, where `first` of them do so first.
-fn sizes(
+/// The [`sizes`] on graphs of [`NODES`] members that have `z` peers on average.
+fn sizes_by_degree(
     z: u32,
     first: u32,
     thresholds: &Thresholds,
     repeat: Repeat,
 ) -> Result<Vec<f64>, GraphError> {
-    let joined = Chance::of(u64::from(z), u64::from(NODES));
+    let joined = Chance::of(z.into(), NODES.into());
     let stream = u64::from(z) << 32 | u64::from(first);
+    sizes((NODES, joined), first, thresholds, repeat, stream)
+}
+
+/// What share of the members of a random graph locks in each run, where `first` of them do so first.
+pub(super) fn sizes(
+    (nodes, joined): (u32, Chance),
+    first: u32,
+    thresholds: &Thresholds,
+    repeat: Repeat,
+    stream: u64,
+) -> Result<Vec<f64>, GraphError> {
     let runs = repeat.each(stream, Spread::default, |spread, dice| {
-        let graph = erdos_renyi(NODES, joined, dice)?;
-        let first = some_of(NODES, first, dice);
+        let graph = erdos_renyi(nodes, joined, dice)?;
+        let first = some_of(nodes, first, dice);
         let needed = |member| thresholds.of_peers(graph.degree(member));
         Ok(share(
             spread.run(&graph, needed, &first) as u64,
-            u64::from(NODES),
+            nodes.into(),
         ))
     });
     runs.into_iter().collect()

@@ -4,7 +4,7 @@
 use interlock_engine::local::Overlay;
 use interlock_rules::policy::Policy;
 
-use super::{Case, Row, exact, policy};
+use super::{Row, exact, policy, share};
 use crate::graph::{GraphError, complete};
 use crate::spread::{Spread, Thresholds, lock_waves};
 
@@ -20,14 +20,8 @@ pub(super) fn rows() -> Result<Vec<Row>, GraphError> {
         ("the threshold 1 changed to 2", 1.0),
     ] {
         let (locked, timelines_agree) = run(&thresholds)?;
-        let row = |what: &str, expected, found: u32| {
-            exact(
-                Case::Granovetter,
-                format!("{of}: {what}"),
-                expected,
-                f64::from(found),
-                1,
-            )
+        let row = |what: &str, expected, found: usize| {
+            exact(format!("{of}: {what}"), expected, share(found as u64, 1), 1)
         };
         rows.push(row("members locked", expected, locked));
         let all = f64::from(MEMBERS);
@@ -42,7 +36,7 @@ pub(super) fn rows() -> Result<Vec<Row>, GraphError> {
 }
 
 /// How many lock, and how many members' full timelines say when they do.
-fn run(thresholds: &[u32]) -> Result<(u32, u32), GraphError> {
+fn run(thresholds: &[u32]) -> Result<(usize, usize), GraphError> {
     let mesh = complete(MEMBERS)?;
     let policies: Vec<Policy> = thresholds
         .iter()
@@ -66,8 +60,7 @@ fn run(thresholds: &[u32]) -> Result<(u32, u32), GraphError> {
         .zip(&by_timelines)
         .filter(|(one, other)| one == other)
         .count();
-    let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
-    Ok((count(locked), count(alike)))
+    Ok((locked, alike))
 }
 
 /// The policy as a member sees it that locks when so many of its 99 peers have. From one peer to the

@@ -7,16 +7,14 @@
 //! receipts. It locks where its sign and theirs together speak for it. Where they balance, the model
 //! tosses a coin: that is a member whose overlay takes a balance for enough, or one whose does not.
 
-use std::collections::BTreeSet;
-
 use interlock_engine::local::Overlay;
-use interlock_record::{Measure, MemberId};
-use interlock_rules::evidence::{Evidence, Receipt, ReceiptBasis};
+use interlock_record::Measure;
+use interlock_rules::evidence::Evidence;
 use interlock_rules::policy::{Policy, Schedule};
-use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
+use itertools::Itertools as _;
 
 use super::arithmetic::binomial_at_least;
-use super::{Case, Expected, Means, Repeat, Row, policy, share, three_sigma};
+use super::{Expected, Means, Repeat, Row, policy, share, three_sigma};
 use crate::plain::{self, member, position};
 
 /// How many members decide, one after another.
@@ -32,35 +30,31 @@ const JURY: u32 = 11;
 
 pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
     let repeat = Repeat::of(means, FULL_RUNS, QUICK_RUNS);
-    let wider = (f64::from(FULL_RUNS) / f64::from(repeat.runs)).sqrt();
+
     let mut rows = Vec::new();
     let decisions = Decisions::of_the_engine();
     // By the paper a wrong cascade has the probability (1 - p)(2 - p) / 2(1 - p + p^2).
     for (right, wrong) in [(600, 0.3684), (700, 0.2468), (800, 0.1429)] {
-        let herds = repeat.count(
-            right,
-            || (),
-            |(), dice| {
-                // The harmless are locked, or the harmful are not: each in half of the runs.
-                let harmful = dice.below(2) == 1;
-                let mut did = Vec::new();
-                let mut locking = 0;
-                for earlier in 0..MEMBERS {
-                    let sign = dice.permille(right) == harmful;
-                    let nerve = if dice.below(2) == 0 {
-                        Nerve::Timid
-                    } else {
-                        Nerve::Bold
-                    };
-                    let locks = decisions.of(earlier, locking, sign, nerve);
-                    locking += u32::from(locks);
-                    did.push(locks);
-                }
-                did[did.len() - HERD..]
-                    .iter()
-                    .all(|locks| *locks != harmful)
-            },
-        );
+        let herds = repeat.frequency(right, |dice| {
+            // The harmless are locked, or the harmful are not: each in half of the runs.
+            let harmful = dice.below(2) == 1;
+            let mut did = Vec::new();
+            let mut locking = 0;
+            for earlier in 0..MEMBERS {
+                let sign = dice.permille(right) == harmful;
+                let nerve = if dice.below(2) == 0 {
+                    Nerve::Timid
+                } else {
+                    Nerve::Bold
+                };
+                let locks = decisions.of(earlier, locking, sign, nerve);
+                locking += u32::from(locks);
+                did.push(locks);
+            }
+            did[did.len() - HERD..]
+                .iter()
+                .all(|locks| *locks != harmful)
+        });
 
         let what = format!(
             "p = {}: share of wrong cascades, receipts counted",
@@ -68,11 +62,10 @@ pub(super) fn rows(means: &Means<'_>) -> Vec<Row> {
         );
         let expected = Expected::Near {
             value: wrong,
-            within: WITHIN * wider,
+            within: WITHIN * repeat.wider,
         };
-        let found = Some(share(herds, u64::from(repeat.runs)));
+        let found = Some(herds);
         rows.push(Row {
-            case: Case::Herding,
             what,
             expected,
             found,
@@ -89,18 +82,13 @@ fn first_hand(repeat: Repeat) -> Row {
     const RIGHT: u64 = 700;
     let majority = JURY / 2 + 1;
     let policies = Schedule::constant(policy("", &[&format!("issuers = {majority}")]));
-    let wrong = repeat.count(
-        1,
-        || (),
-        |(), dice| {
-            // Harmless: whose sign is wrong flags.
-            let flags = (0..JURY).filter(|_| !dice.permille(RIGHT));
-            super::wrongful::locks(&policies, JURY, flags)
-        },
-    );
+    let wrong = repeat.frequency(1, |dice| {
+        // Harmless: whose sign is wrong flags.
+        let flags = (0..JURY).filter(|_| !dice.permille(RIGHT));
+        plain::locks(&policies, flags)
+    });
     let value = binomial_at_least(JURY, 1.0 - p(RIGHT), majority);
     Row {
-        case: Case::Herding,
         what: format!(
             "p = {}, n = {JURY}: share of wrong locks, first hand only",
             p(RIGHT)
@@ -109,7 +97,7 @@ fn first_hand(repeat: Repeat) -> Row {
             value,
             within: three_sigma(value, repeat.runs),
         },
-        found: Some(share(wrong, u64::from(repeat.runs))),
+        found: Some(wrong),
         runs: repeat.runs,
     }
 }
@@ -135,22 +123,17 @@ pub(super) struct Decisions {
 
 impl Decisions {
     fn of_the_engine() -> Self {
-        let kinds = [
-            (false, Nerve::Timid),
-            (false, Nerve::Bold),
-            (true, Nerve::Timid),
-            (true, Nerve::Bold),
-        ];
         let of = |earlier: u32| {
-            let policies = kinds.map(|(_, nerve)| overlaid(earlier, nerve));
-            let of = |locking: u32| {
-                let mut kinds = kinds.iter().zip(&policies);
-                [(); 4].map(|()| {
-                    kinds.next().is_some_and(|((sign, _), policy)| {
-                        engine_locks(policy, earlier, locking, *sign)
-                    })
-                })
-            };
+            let timid = overlaid(earlier, Nerve::Timid);
+            let bold = overlaid(earlier, Nerve::Bold);
+            let kinds = [
+                (false, &timid),
+                (false, &bold),
+                (true, &timid),
+                (true, &bold),
+            ];
+            let of =
+                |locking| kinds.map(|(sign, policy)| engine_locks(policy, earlier, locking, sign));
             (0..=earlier).map(of).collect()
         };
         Self {
@@ -168,10 +151,10 @@ impl Decisions {
 fn overlaid(earlier: u32, nerve: Nerve) -> Policy {
     // Naming no peer would mean all members.
     let receipts = if earlier == 0 { "ignore" } else { "count" };
-    let peers: Vec<String> = (0..earlier)
+    let peers = (0..earlier)
         .map(|number| format!("\"{}\"", member(number)))
-        .collect();
-    let mut overlay = vec![format!("version = 1\npeers = [{}]", peers.join(", "))];
+        .join(", ");
+    let mut overlay = vec![format!("version = 1\npeers = [{peers}]")];
 
     // Locking less not locking, of the members before: with a sign of its own a bold member needs at
     // least -1 and a timid one 0, without one 1 and 2.
@@ -206,7 +189,6 @@ fn overlaid(earlier: u32, nerve: Nerve) -> Policy {
 
 /// Whether the member that comes after so many others locks, of which so many have locked.
 fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool {
-    let members: BTreeSet<MemberId> = (0..=earlier).map(member).collect();
     let receipt = |number: u32| {
         // Who locked stands first: in which order makes no difference.
         let measure = if number < locking {
@@ -214,11 +196,7 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
         } else {
             Measure::None
         };
-        Receipt {
-            position: position(number, number),
-            measure,
-            ground: ReceiptBasis::Unnamed,
-        }
+        plain::receipt(number, number, measure)
     };
     let own = plain::flag(position(earlier, earlier));
     let evidence = Evidence {
@@ -226,14 +204,8 @@ fn engine_locks(policy: &Policy, earlier: u32, locking: u32, sign: bool) -> bool
         receipts: (0..earlier).map(receipt).collect(),
         ..Evidence::default()
     };
-    let policies = Schedule::constant(policy.clone());
-    let view = Perspective::Member(member(earlier));
-    let setting = EvaluationContext {
-        policies: &policies,
-        members: &members,
-        view,
-    };
-    timeline(&setting, &evidence).announced(plain::second(earlier)) >= Measure::Lock
+    let timeline = plain::timeline_of(earlier, earlier + 1, policy, &evidence);
+    timeline.announced(plain::second(earlier)) >= Measure::Lock
 }
 
 #[cfg(test)]

@@ -80,8 +80,6 @@ pub enum Expected {
 /// One line of the table.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Row {
-    /// Of which case.
-    pub case: Case,
     /// What was looked at.
     pub what: String,
     /// What it is expected to be.
@@ -188,9 +186,8 @@ pub fn figure(value: f64) -> String {
 }
 
 /// A row with a count or a share that has to be just this.
-fn exact(case: Case, what: impl Into<String>, value: f64, found: f64, runs: u32) -> Row {
+fn exact(what: impl Into<String>, value: f64, found: f64, runs: u32) -> Row {
     Row {
-        case,
         what: what.into(),
         expected: Expected::Exactly(value),
         found: Some(found),

@@ -5,7 +5,7 @@
 use interlock_record::Measure;
 use interlock_rules::policy::Schedule;
 
-use super::{Case, Expected, Row, policy, share};
+use super::{Expected, Row, policy, share};
 use crate::log_evidence::LogEvidence;
 
 /// The list that copies, and says so.
@@ -13,12 +13,14 @@ pub const COPIER: &str = "nikolaischunk";
 /// The list that it copies.
 pub const SOURCE: &str = "discord_antiscam";
 
-/// Events, issuers and subjects.
-const COUNTS: [(&str, u32); 4] = [
-    ("flags", 82_193),
-    ("withdrawals", 8_573),
-    ("issuers", 12),
-    ("subjects", 33_568),
+/// What is counted, the expected number, and how to count it.
+type Count = (&'static str, u32, fn(&LogEvidence) -> u64);
+
+const COUNTS: [Count; 4] = [
+    ("flags", 82_193, |log| log.counts().flags),
+    ("withdrawals", 8_573, |log| log.counts().withdrawals),
+    ("issuers", 12, |log| log.members().len() as u64),
+    ("subjects", 33_568, |log| log.subjects() as u64),
 ];
 /// For so many distinct issuers: subjects ever locked, and those of them that opened when a flag was
 /// taken back; with the copier as a member like any other, and with its flags derived.
@@ -30,31 +32,20 @@ const LOCKED: [(u32, [u32; 2], [u32; 2]); 3] = [
 
 pub(super) fn rows(log: Option<(&LogEvidence, &LogEvidence)>) -> Vec<Row> {
     let row = |what: String, expected: u32, found: Option<u64>| Row {
-        case: Case::RealLog,
         what,
         expected: Expected::Exactly(f64::from(expected)),
         found: found.map(|found| share(found, 1)),
         runs: 1,
     };
 
-    let counted = |told: &LogEvidence| {
-        let counts = told.counts();
-        let issuers = told.members().len() as u64;
-        let subjects = told.subjects() as u64;
-        [counts.flags, counts.withdrawals, issuers, subjects]
-    };
-    let counted = log.map(|(apart, _)| counted(apart));
-    let mut rows: Vec<Row> = COUNTS
-        .iter()
-        .enumerate()
-        .map(|(place, (what, expected))| {
-            row(
-                (*what).to_owned(),
-                *expected,
-                counted.map(|counted| counted[place]),
-            )
-        })
-        .collect();
+    let mut rows = Vec::new();
+    for (what, expected, count) in COUNTS {
+        rows.push(row(
+            what.to_owned(),
+            expected,
+            log.map(|(apart, _)| count(apart)),
+        ));
+    }
 
     for (k, apart, derived) in LOCKED {
         let policies = Schedule::constant(policy("", &[&format!("issuers = {k}")]));

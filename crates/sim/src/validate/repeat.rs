@@ -2,7 +2,7 @@
 
 use std::convert::Infallible;
 
-use super::{Effort, Means};
+use super::{Effort, Means, share};
 use interlock_trials::dice::Dice;
 use interlock_trials::ordered::in_order;
 
@@ -10,6 +10,8 @@ use interlock_trials::ordered::in_order;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Repeat {
     pub runs: u32,
+    /// How much wider tolerances are than in a full run: by the root of the ratio of their runs.
+    pub wider: f64,
     jobs: usize,
 }
 
@@ -22,6 +24,7 @@ impl Repeat {
         };
         Self {
             runs,
+            wider: (f64::from(full) / f64::from(runs)).sqrt(),
             jobs: means.jobs.max(1),
         }
     }
@@ -36,26 +39,17 @@ impl Repeat {
     ) -> Vec<T> {
         let mut done = Vec::with_capacity(self.runs as usize);
         let work = |memory: &mut M, number| run(memory, &mut dice(stream, number as u64));
-        let taken: Result<(), Infallible> =
-            in_order(self.jobs, self.runs as usize, memory, work, |result| {
-                done.push(result);
-                Ok(())
-            });
-        let Ok(()) = taken;
+        let Ok(()) = in_order(self.jobs, self.runs as usize, memory, work, |result| {
+            done.push(result);
+            Ok::<_, Infallible>(())
+        });
         done
     }
 
-    /// How many runs something came about in.
-    pub(super) fn count<M>(
-        self,
-        stream: u64,
-        memory: impl Fn() -> M + Sync,
-        run: impl Fn(&mut M, &mut Dice) -> bool + Sync,
-    ) -> u64 {
-        self.each(stream, memory, run)
-            .into_iter()
-            .map(u64::from)
-            .sum()
+    /// The share of runs in which something came about.
+    pub(super) fn frequency(self, stream: u64, run: impl Fn(&mut Dice) -> bool + Sync) -> f64 {
+        let runs = self.each(stream, || (), |(), dice| u64::from(run(dice)));
+        share(runs.iter().sum(), self.runs.into())
     }
 }
 

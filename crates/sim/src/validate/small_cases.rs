@@ -1,12 +1,10 @@
 //! Scenarios of 20 people under the sample policy, whose results can be worked out by hand.
 
-use std::num::NonZeroUsize;
-
 use interlock_rules::text::FileError;
 
-use super::{Case, Row, exact, share};
+use super::{Row, exact, share};
 use crate::cascade::scenario::Setting;
-use crate::cascade::{Logged, RunError, Runs, SAMPLE_POLICY, Scenario, Tally};
+use crate::cascade::{Run, SAMPLE_POLICY, Scenario, Tally};
 
 /// Proof stops nobody, a reduced limit pays half, and everyone falls behind after a week with less than a
 /// quarter of their credit.
@@ -200,13 +198,7 @@ fn rows_of(cases: &[SmallCase], figure: &str, value: fn(&Tally) -> f64) -> Vec<R
         let found = alone_and_sharing(&read(text, settings).expect("the cases are valid"));
         for ((side, expected), tally) in ["alone", "sharing"].into_iter().zip(expected).zip(found) {
             let what = format!("{what}: {figure}, {side}");
-            rows.push(exact(
-                Case::SmallCases,
-                what,
-                expected.into(),
-                value(&tally),
-                1,
-            ));
+            rows.push(exact(what, expected.into(), value(&tally), 1));
         }
     }
     rows
@@ -222,20 +214,11 @@ pub(super) fn read(text: &str, settings: &[&str]) -> Result<Scenario, FileError>
 }
 
 pub(super) fn alone_and_sharing(scenario: &Scenario) -> [Tally; 2] {
-    let runs = Runs {
-        seed: 1,
-        reps: 1,
-        jobs: NonZeroUsize::MIN,
-        logged: Logged::None,
-    };
     [&scenario.alone(), scenario].map(|scenario| {
-        let mut tally = Tally::default();
-        let done: Result<(), RunError> = runs.run(scenario, |run| {
-            tally = run.tally;
-            Ok(())
-        });
-        done.expect("the cases have no graphs, and their receipts settle");
-        tally
+        let first = Run::of(scenario, 1, 0);
+        first
+            .expect("the cases have no graphs, and their receipts settle")
+            .tally
     })
 }
 

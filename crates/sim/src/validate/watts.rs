@@ -2,9 +2,10 @@
 //! when the share of its peers that locked is at least φ.
 
 use super::arithmetic::{crossings, poisson_at_most};
-use super::{Case, Expected, Means, Repeat, Row, exact, policy, share};
-use crate::graph::{Chance, GraphError, erdos_renyi};
-use crate::spread::{Spread, Thresholds};
+use super::contagion::sizes;
+use super::{Expected, Means, Repeat, Row, exact, policy, share};
+use crate::graph::{Chance, GraphError};
+use crate::spread::Thresholds;
 
 const NODES: u32 = 10_000;
 /// More peers than any member of these graphs has.
@@ -33,27 +34,26 @@ pub(super) fn thresholds(permille: u32) -> Thresholds {
 
 pub(super) fn rows(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
     let repeat = Repeat::of(means, FULL_RUNS, QUICK_RUNS);
-    // The mean of fewer runs is off by as much more as the root of their ratio says.
-    let wider = (f64::from(FULL_RUNS) / f64::from(repeat.runs)).sqrt();
+
     let mut rows = Vec::new();
     for (tenths, published) in PUBLISHED {
-        let sizes = sizes(tenths, repeat)?;
+        let joined = Chance::of(tenths.into(), 10 * u64::from(NODES - 1));
+        let sizes = sizes((NODES, joined), 1, &thresholds(180), repeat, tenths.into())?;
         let global: Vec<f64> = sizes.into_iter().filter(|size| *size > 0.1).collect();
         let z = f64::from(tenths) / 10.0;
         let frequency = share(global.len() as u64, u64::from(repeat.runs));
         let what = format!("z = {z}, φ = 0.18: share of runs that become global");
         let Some((often, size)) = published else {
-            rows.push(exact(Case::Watts, what, 0.0, frequency, repeat.runs));
+            rows.push(exact(what, 0.0, frequency, repeat.runs));
             continue;
         };
 
         let row = |what, value, within, found| {
             let expected = Expected::Near {
                 value,
-                within: within * wider,
+                within: within * repeat.wider,
             };
             Row {
-                case: Case::Watts,
                 what,
                 expected,
                 found: Some(found),
@@ -73,20 +73,6 @@ pub(super) fn rows(means: &Means<'_>) -> Result<Vec<Row>, GraphError> {
     Ok(rows)
 }
 
-/// What share of members locks in each run.
-fn sizes(tenths: u32, repeat: Repeat) -> Result<Vec<f64>, GraphError> {
-    let thresholds = thresholds(180);
-    let joined = Chance::of(u64::from(tenths), 10 * u64::from(NODES - 1));
-    let runs = repeat.each(u64::from(tenths), Spread::default, |spread, dice| {
-        let graph = erdos_renyi(NODES, joined, dice)?;
-        let first = u32::try_from(dice.below(u64::from(NODES))).unwrap_or(0);
-        let needed = |member| thresholds.of_peers(graph.degree(member));
-        let locked = spread.run(&graph, needed, &[first]);
-        Ok(share(locked as u64, u64::from(NODES)))
-    });
-    runs.into_iter().collect()
-}
-
 /// Between which mean numbers of peers a single lock can become global: where
 /// `z P(Pois(z) <= K - 2) > 1`, K being the most peers of a member that one lock among them locks.
 fn window() -> Vec<Row> {
@@ -99,7 +85,6 @@ fn window() -> Vec<Row> {
         })
     };
     let edge = |what: &str, value: f64, found: Option<&f64>| Row {
-        case: Case::Watts,
         what: format!("φ = 0.18: z at which the window {what}, by the condition"),
         expected: Expected::Near {
             value,
@@ -114,7 +99,6 @@ fn window() -> Vec<Row> {
         edge("opens", 1.0207, at_18.first()),
         edge("closes", 5.7647, at_18.get(1)),
         exact(
-            Case::Watts,
             "φ = 0.26: edges of a window, by the condition",
             0.0,
             none,

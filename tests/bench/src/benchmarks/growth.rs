@@ -5,13 +5,13 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::Args;
-use interlock_sim::plot::{Growing, growth};
 use interlock_trials::consortium::{Consortium, Shape, feed};
 
 use crate::benchmarks::ingest::Frames;
 use crate::harness::measurement::{Case, Schedule, Turn};
 use crate::harness::population::{Node, POLICY, SENDERS, Senders};
 use crate::harness::samples::Row;
+use crate::plots::growth::{Growing, growth};
 
 /// Subjects in the store where it is not their number that grows.
 const SUBJECTS: u64 = 20_000;

@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use anyhow::bail;
 use clap::Args;
 use interlock_engine::ledger::Column;
-use interlock_sim::plot::{Series, over_years};
 
 use crate::harness::samples::{Row, print_table};
+use crate::plots::years::{Series, over_years};
 use load::Load;
 use node::{Node, Sample};
 

@@ -66,13 +66,11 @@ pub(crate) struct Evaluate {
 /// What came of it. The order of fields is that of the JSON.
 #[derive(Debug, Serialize)]
 struct Report {
-    flags: u64,
-    echoes: u64,
-    withdrawals: u64,
-    cures: u64,
+    #[serde(flatten)]
+    counts: Counts,
     /// Events of each issuer.
-    issuers: BTreeMap<String, u64>,
-    subjects: u64,
+    issuers: BTreeMap<String, usize>,
+    subjects: usize,
     measure: Measure,
     outcomes: Vec<Line>,
 }
@@ -80,9 +78,8 @@ struct Report {
 #[derive(Debug, Serialize)]
 struct Line {
     k: Option<u64>,
-    ever: u64,
-    opened_by_withdrawal: u64,
-    at_end: u64,
+    #[serde(flatten)]
+    outcome: Outcome,
 }
 
 impl Evaluate {
@@ -103,14 +100,11 @@ impl Evaluate {
             },
         )?;
 
-        let named = self
+        let mut named = self
             .derived
             .iter()
             .flat_map(|copying| [copying.copier, copying.source]);
-        if let Some(stranger) = named
-            .into_iter()
-            .find(|id| !events.contains_key(id.as_str()))
-        {
+        if let Some(stranger) = named.find(|id| !events.contains_key(id.as_str())) {
             let message = format!("--derived: expected issuers of the file, got {stranger}");
             return Err(Failure::usage(message).into());
         }
@@ -128,25 +122,27 @@ impl Evaluate {
             ));
         }
 
+        let line = |k, policies: &Schedule| Line {
+            k,
+            outcome: told.outcome(policies, self.measure),
+        };
         let outcomes = if self.k.is_empty() {
-            vec![Line::of(None, told.outcome(&policies, self.measure))]
+            vec![line(None, &policies)]
         } else {
-            let of = |k: &u64| {
-                let policies = asking(&policies, self.measure, *k);
-                Line::of(Some(*k), told.outcome(&policies, self.measure))
-            };
+            let of = |&k: &u64| line(Some(k), &asking(&policies, self.measure, k));
             self.k.iter().map(of).collect()
         };
 
         let per_issuer = events
             .into_iter()
-            .map(|(issuer, events)| (issuer, events.len() as u64));
-        output.result(&Report::of(
-            &told,
-            per_issuer.collect(),
-            self.measure,
+            .map(|(issuer, events)| (issuer, events.len()));
+        output.result(&Report {
+            counts: told.counts(),
+            issuers: per_issuer.collect(),
+            subjects: told.subjects(),
+            measure: self.measure,
             outcomes,
-        ))?;
+        })?;
         Ok(Exit::Done)
     }
 }
@@ -183,55 +179,24 @@ fn copying(text: &str) -> Result<Copying, String> {
     }
 }
 
-impl Report {
-    fn of(
-        told: &LogEvidence,
-        issuers: BTreeMap<String, u64>,
-        measure: Measure,
-        outcomes: Vec<Line>,
-    ) -> Self {
-        let counts = told.counts();
-        Self {
-            flags: counts.flags,
-            echoes: counts.echoes,
-            withdrawals: counts.withdrawals,
-            cures: counts.cures,
-            issuers,
-            subjects: told.subjects() as u64,
-            measure,
-            outcomes,
-        }
-    }
-}
-
-impl Line {
-    fn of(k: Option<u64>, outcome: Outcome) -> Self {
-        let Outcome {
-            ever,
-            opened_by_withdrawal,
-            at_end,
-        } = outcome;
-        Self {
-            k,
-            ever,
-            opened_by_withdrawal,
-            at_end,
-        }
-    }
-}
-
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Counts {
+            flags,
+            echoes,
+            withdrawals,
+            cures,
+            ..
+        } = self.counts;
         writeln!(
             f,
-            "{} of {} on {}: {} ({}), {}, {}",
-            counted(self.flags + self.withdrawals + self.cures, "event"),
+            "{} of {} on {}: {} ({echoes} derived), {}, {}",
+            counted(flags + withdrawals + cures, "event"),
             counted(self.issuers.len(), "issuer"),
             counted(self.subjects, "subject"),
-            counted(self.flags, "flag"),
-            format_args!("{} derived", self.echoes),
-            counted(self.withdrawals, "withdrawal"),
-            counted(self.cures, "cure"),
+            counted(flags, "flag"),
+            counted(withdrawals, "withdrawal"),
+            counted(cures, "cure"),
         )?;
         let titles = [
             "issuers required",
@@ -240,11 +205,9 @@ impl fmt::Display for Report {
             "at the end",
         ];
         let mut table = Table::new(&titles).right(&titles);
-        for line in &self.outcomes {
-            let k = line
-                .k
-                .map_or_else(|| "as the policy says".to_owned(), |k| k.to_string());
-            let counts = [line.ever, line.opened_by_withdrawal, line.at_end];
+        for Line { k, outcome } in &self.outcomes {
+            let k = k.map_or_else(|| "as the policy says".to_owned(), |k| k.to_string());
+            let counts = [outcome.ever, outcome.opened_by_withdrawal, outcome.at_end];
             let counts = counts.map(|count| count.to_string());
             table.row([k].into_iter().chain(counts));
         }

@@ -24,7 +24,7 @@ impl Table<'_> {
         }
 
         let by_decision = measure_after(&seat.put);
-        let own = measure_at(seat.own, now);
+        let own = measure_at(&seat.own, now);
         let measure = by_decision.max(own);
         let (last, said) = seat.receipted;
         if measure == said {
@@ -98,10 +98,9 @@ impl Table<'_> {
         }
     }
 
-    /// The first instant from `now` on at which a platform can say something: a record is later than the
+    /// The first instant from `at` on at which a platform can say something: a record is later than the
     /// one before it in its feed.
-    fn free(&self, platform: u32, now: Time) -> Time {
-        let mut at = now;
+    fn free(&self, platform: u32, mut at: Time) -> Time {
         while self.taken.contains(&(platform, at)) {
             at = at.plus(ONE_MICRO);
         }
@@ -110,16 +109,8 @@ impl Table<'_> {
 
     /// The platform's own flags up to `now`, the latest first.
     fn own_flags(&self, platform: u32, now: Time) -> Vec<StatementId> {
-        let mine = self
-            .plan
-            .flags()
-            .filter(|(act, _)| act.platform == platform);
-        let mut ids: Vec<StatementId> = mine
-            .filter(|(act, _)| act.placed.position.time <= now)
-            .map(|(act, _)| act.placed.id)
-            .collect();
-        ids.reverse();
-        ids.truncate(MAX_LIST);
-        ids
+        let flags = self.plan.acts.iter().rev().filter(|act| act.flag.is_some());
+        let own = flags.filter(|act| act.platform == platform && act.placed.position.time <= now);
+        own.take(MAX_LIST).map(|act| act.placed.id).collect()
     }
 }

@@ -4,12 +4,13 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{StatementId, Time, limits::MAX_LIST};
-use interlock_rules::evidence::{Evidence, Receipt, ReceiptBasis, assemble};
+use interlock_rules::evidence::{Evidence, Flag, Receipt, ReceiptBasis, assemble};
 use interlock_rules::timeline::{EvaluationContext, Perspective, Timeline, Transition, timeline};
 
-use super::{Evaluation, Event, FIRST_RECEIPT, ReceiptSent, Table};
-use crate::cascade::crowd::{Crowd, PeerRule};
+use super::{Event, FIRST_RECEIPT, ReceiptSent, Table};
+use crate::cascade::crowd::Crowd;
 use crate::cascade::enforcement::{Change, measure_after, measure_at, push};
+use crate::cascade::live::decided_by;
 
 impl Table<'_> {
     /// Takes in what has arrived of the plan.
@@ -51,18 +52,16 @@ impl Table<'_> {
         hearing: &BTreeSet<u32>,
         deciding: &mut BTreeSet<u32>,
     ) {
-        let mut counts: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
-        let all: BTreeSet<u32> = hearing.union(deciding).copied().collect();
-        for platform in all {
-            let schedule = self.eyes.schedule_of[platform as usize];
-            let asked = PeerRule::at(&self.eyes.asked[schedule], now);
+        let mut counts = BTreeMap::new();
+        for platform in hearing | &*deciding {
+            let asked = self.eyes.of(platform).asked(now);
             let counts = counts
-                .entry(schedule)
+                .entry(self.eyes.view_of[platform as usize])
                 .or_insert_with(|| crowd.counts(asked));
             let met = crowd.met(asked, counts, platform);
             let seat = &mut self.seats[platform as usize];
-            let always = self.asking != Evaluation::WhereItMatters;
-            if seat.met != met || now <= seat.settles || always {
+
+            if seat.met != met || now <= seat.settles || self.asks_always {
                 seat.met = met;
                 deciding.insert(platform);
             }
@@ -79,19 +78,18 @@ impl Table<'_> {
             .map(|receipt| receipt.position.member)
             .collect();
 
-        let mut shared: BTreeMap<usize, Timeline> = BTreeMap::new();
+        let mut shared = BTreeMap::new();
         let mut acting = Vec::new();
-        for platform in deciding.iter().copied() {
+        for &platform in deciding {
             let member = self.world.members[platform as usize];
-            let schedule = self.eyes.schedule_of[platform as usize];
+            let view = self.eyes.of(platform);
             let private = &self.world.kind(platform).private;
-            let own = |flag: &interlock_rules::evidence::Flag| {
-                flag.position.member == member && private.contains(&flag.reason)
-            };
+            let own =
+                |flag: &Flag| flag.position.member == member && private.contains(&flag.reason);
             let evaluate = || {
                 let setting = EvaluationContext {
-                    policies: &self.eyes.schedules[schedule],
-                    members: &self.eyes.members[schedule],
+                    policies: &view.schedule,
+                    members: &view.members,
                     view: Perspective::Member(member),
                 };
                 timeline(&setting, &self.evidence)
@@ -99,7 +97,10 @@ impl Table<'_> {
 
             let alike = !spoken.contains(&member) && !self.evidence.flags.iter().any(own);
             let found = if alike {
-                shared.entry(schedule).or_insert_with(evaluate).clone()
+                shared
+                    .entry(self.eyes.view_of[platform as usize])
+                    .or_insert_with(evaluate)
+                    .clone()
             } else {
                 evaluate()
             };
@@ -112,7 +113,7 @@ impl Table<'_> {
 
     /// Takes in a platform's decision; says whether it has something to do now.
     fn decided(&mut self, platform: u32, timeline: &Timeline, now: Time) -> bool {
-        let schedule = &self.eyes.schedules[self.eyes.schedule_of[platform as usize]];
+        let schedule = &self.eyes.of(platform).schedule;
         let measure = timeline.effective(schedule, now);
         let next = timeline
             .effective_changes(schedule)
@@ -123,7 +124,7 @@ impl Table<'_> {
         }
 
         let watch = self.world.scenario.watch;
-        let alone = measure_at(self.seats[platform as usize].alone, now);
+        let alone = measure_at(decided_by(self.world, &self.viewers, platform), now);
         let by_receipts = measure >= watch && alone < watch;
         let tip = if by_receipts {
             self.tip(platform, timeline, now)
@@ -135,8 +136,7 @@ impl Table<'_> {
         let steps = &timeline.transitions;
         if let Some(step) = steps
             .iter()
-            .rev()
-            .find(|step| step.at <= now && step.to > step.from)
+            .rfind(|step| step.at <= now && step.to > step.from)
         {
             let ids = step
                 .because
@@ -145,7 +145,7 @@ impl Table<'_> {
                 .map(|index| self.ids.flags[*index]);
             seat.ground = ids.collect();
         }
-        if let Some(step) = steps.iter().rev().find(|step| step.at <= now) {
+        if let Some(step) = steps.iter().rfind(|step| step.at <= now) {
             let notice = schedule.all().map(|policy| policy.notice_delay).max();
             seat.settles = step.at.plus(notice.unwrap_or_default());
         }
@@ -153,10 +153,11 @@ impl Table<'_> {
         if measure == measure_after(&seat.decided) {
             return false;
         }
-        push(&mut seat.decided, Change { at: now, measure });
+        let change = Change { at: now, measure };
+        push(&mut seat.decided, change);
         seat.tipped.push(tip);
         seat.enforcement
-            .decided(self.world, self.plan, platform, Change { at: now, measure });
+            .decided(self.world, self.plan, platform, change);
 
         let Some(at) = seat.enforcement.next() else {
             return false;
@@ -171,11 +172,8 @@ impl Table<'_> {
     fn tip(&self, platform: u32, timeline: &Timeline, now: Time) -> Option<usize> {
         let watch = self.world.scenario.watch;
         let locks = |step: &&Transition| step.at <= now && step.from < watch && watch <= step.to;
-        let announced = timeline.transitions.iter().rev().find(locks)?.at;
-        let asked = PeerRule::at(
-            &self.eyes.asked[self.eyes.schedule_of[platform as usize]],
-            now,
-        );
+        let announced = timeline.transitions.iter().rfind(locks)?.at;
+        let asked = self.eyes.of(platform).asked(now);
         let known = self.evidence.receipts.iter().rev();
         let mut others = known
             .filter(|receipt| receipt.position.time <= announced)

@@ -5,26 +5,17 @@ use crate::cascade::held::HeldStatements;
 use crate::cascade::scenario::Scenario;
 use crate::cascade::shipped::Shipped;
 
-fn told_when(asking: Evaluation, scenario: &Scenario, seed: u64) -> Vec<Stories> {
+fn told_when(asks_always: bool, scenario: &Scenario, seed: u64) -> Vec<Stories> {
     let world = World::new(scenario, seed).expect("a graph");
     let eyes = world.eyes.as_ref().expect("receipts count");
-    let plans = (0..scenario.borrowers.count).map(|borrower| {
-        Plan::of(
-            scenario,
-            &world.members,
-            seed,
-            borrower,
-            &HeldStatements::nothing(),
-        )
-    });
+    let plans = (0..scenario.borrowers.count)
+        .map(|borrower| Plan::of(&world, borrower, &HeldStatements::default()));
     plans
         .filter(|plan| !plan.acts.is_empty())
         .map(|plan| {
-            let viewers = viewers(&world, &plan);
-            let alone = in_force(&world, &plan, &viewers);
-            let own = own(&world, &plan);
-            let (alone, taken) = (alone_of(&world, &viewers, &alone), said_by(&plan));
-            let mut table = Table::new(asking, &world, eyes, &plan, &own, &alone, &taken);
+            let taken = said_by(&plan);
+            let mut table = Table::new(&world, eyes, &plan, &taken);
+            table.asks_always = asks_always;
             table.play().expect("it settles");
             table.told()
         })
@@ -72,8 +63,8 @@ fn asking_where_it_matters_is_asking_always() {
             .expect("shipped")
             .read(&settings)
             .expect("good settings");
-        let sparing = told_when(Evaluation::WhereItMatters, &scenario, 5);
-        let always = told_when(Evaluation::Always, &scenario, 5);
+        let sparing = told_when(false, &scenario, 5);
+        let always = told_when(true, &scenario, 5);
         assert!(sparing.len() > 5);
         for (one, other) in sparing.iter().zip(&always) {
             assert_eq!(one.platforms, other.platforms, "{case:?}");

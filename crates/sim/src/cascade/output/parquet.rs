@@ -4,8 +4,7 @@ use std::io::Write;
 use std::sync::Arc;
 
 use parquet::basic::{LogicalType, Repetition, Type as Physical};
-use parquet::column::writer::ColumnWriter;
-use parquet::data_type::ByteArray;
+use parquet::data_type::{ByteArray, ByteArrayType, DoubleType, Int64Type};
 use parquet::errors::{ParquetError, Result};
 use parquet::file::properties::WriterProperties;
 use parquet::file::writer::SerializedFileWriter;
@@ -45,23 +44,19 @@ pub fn write_parquet(
         let mut column = group
             .next_column()?
             .ok_or_else(|| ParquetError::General("a column is missing".to_owned()))?;
-        match (column.untyped(), cells) {
-            (ColumnWriter::ByteArrayColumnWriter(writer), Cells::Text(values)) => {
-                writer.write_batch(&values, None, None)?;
-            }
-            (ColumnWriter::Int64ColumnWriter(writer), Cells::Whole(values)) => {
-                writer.write_batch(&values, None, None)?;
-            }
-            (ColumnWriter::DoubleColumnWriter(writer), Cells::Maybe(values)) => {
-                let there: Vec<i16> = values
-                    .iter()
-                    .map(|value| i16::from(value.is_some()))
-                    .collect();
+        match cells {
+            Cells::Text(values) => column
+                .typed::<ByteArrayType>()
+                .write_batch(&values, None, None),
+            Cells::Whole(values) => column.typed::<Int64Type>().write_batch(&values, None, None),
+            Cells::Maybe(values) => {
+                let there: Vec<i16> = values.iter().map(|it| it.is_some().into()).collect();
                 let values: Vec<f64> = values.into_iter().flatten().collect();
-                writer.write_batch(&values, Some(&there), None)?;
+                column
+                    .typed::<DoubleType>()
+                    .write_batch(&values, Some(&there), None)
             }
-            _ => return Err(ParquetError::General("a column has another type".to_owned()).into()),
-        }
+        }?;
         column.close()?;
     }
 
@@ -78,27 +73,23 @@ fn columns(keys: &[&str], rows: &[Row]) -> Vec<(String, Cells)> {
                 .collect(),
         )
     };
-    let mut columns = vec![
-        (
-            FIRST_COLUMNS[0].to_owned(),
-            text(&|row| row.scenario.clone()),
-        ),
-        (
-            FIRST_COLUMNS[1].to_owned(),
-            Cells::Whole(rows.iter().map(|row| i64::from(row.run)).collect()),
-        ),
+    let first = [
+        text(&|row| row.scenario.clone()),
+        Cells::Whole(rows.iter().map(|row| row.run.into()).collect()),
         // A seed has 64 bits and no sign: as text it is what was given.
-        (
-            FIRST_COLUMNS[2].to_owned(),
-            text(&|row| row.seed.to_string()),
-        ),
+        text(&|row| row.seed.to_string()),
     ];
+    let mut columns: Vec<_> = FIRST_COLUMNS
+        .map(str::to_owned)
+        .into_iter()
+        .zip(first)
+        .collect();
 
     for (index, key) in keys.iter().enumerate() {
         let value = |row: &Row| {
             row.settings
                 .get(index)
-                .map_or(String::new(), |setting| setting.value.clone())
+                .map_or_default(|setting| setting.value.clone())
         };
         columns.push((format!("{SETTING_PREFIX}{key}"), text(&value)));
     }

@@ -1,14 +1,16 @@
 //! What one cause does to one borrower: its episodes, who flags them, and what becomes of the flags.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{
     Cure, Dispute, Flag, Measure, Outcome, Reason, Recall, Resolve, Statement, StatementId, Time,
     Withdraw, WithdrawCause,
 };
 
-use super::{Arrears, Draw, FlagTruth, Rightness, Script, Truth, tag};
+use super::{Arrears, Draw, FlagTruth, Script, Truth, tag};
 use crate::cascade::draw::{Stream, dice, happens};
 use crate::cascade::scenario::{
-    Cause, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, EvidenceScope, Observers, Stage,
+    Cause, Disputes, Drawdowns, DrawsAt, Echoes, EvidenceScope, Observers, Stage,
 };
 use interlock_trials::dice::Dice;
 
@@ -49,15 +51,22 @@ enum Origin {
 impl Script<'_> {
     /// Plays a cause.
     pub(super) fn play(&mut self, number: u32, cause: &Cause, dice: &mut Dice) {
-        if !cause.befalls(&self.plan.lenders, dice) {
+        let is_concerned = cause
+            .customers_of
+            .is_none_or(|it| self.plan.lenders.contains(&it));
+        if !is_concerned || !happens(dice, cause.share_ppm) {
             return;
         }
         let mut begin = self.scenario.start.plus(cause.onset.draw(dice));
         self.apply(number, cause, begin);
         let first = self.plan.acts.len();
         for nth in 1..=cause.episodes.draw(dice) {
-            let case = format!("{}-{nth}", cause.name);
-            let episode = Episode::of(number, cause, (begin, case), dice);
+            let cured_at = cause.cured.and_then(|cured| {
+                let happens = happens(dice, cured.share_ppm);
+                let at = begin.plus(cured.after.draw(dice));
+                happens.then_some(at)
+            });
+            let episode = Episode::new((number, cause), nth, begin, cured_at, dice);
             self.truths(&episode);
             self.plan.defaults_anyway |= episode.is_default();
             if let Some(draws) = &cause.draws {
@@ -87,9 +96,8 @@ impl Script<'_> {
             )
         };
 
-        let begin = (arrears.from, format!("{}-{nth}", cause.name));
-        let episode =
-            Episode::cured_at(arrears.until, number, cause, begin, &mut dice_of(u32::MAX));
+        let Arrears { from, until } = arrears;
+        let episode = Episode::new((number, cause), nth, from, until, &mut dice_of(u32::MAX));
         self.truths(&episode);
         for platform in creditors {
             self.flags(&episode, *platform, &mut dice_of(*platform));
@@ -120,13 +128,13 @@ impl Script<'_> {
     }
 
     fn truths(&mut self, episode: &Episode<'_>) {
-        for (from, stage) in &episode.stages {
-            let until = episode.stage_end(*from);
-            if *from < until {
+        for &(from, Stage { deserves, .. }) in &episode.stages {
+            let until = episode.stage_end(from);
+            if from < until {
                 self.plan.truths.push(Truth {
-                    from: *from,
+                    from,
                     until,
-                    deserves: stage.deserves,
+                    deserves,
                 });
             }
         }
@@ -161,10 +169,10 @@ impl Script<'_> {
             .recalled
             .map(|recalled| self.scenario.start.plus(recalled.at));
         let mut flagged = false;
-        for (begun, stage) in &episode.stages {
+        for &(begun, stage) in &episode.stages {
             let asked = self.asked.iter().find(|(asked, _)| *asked == platform);
             let at = asked
-                .map_or(*begun, |(_, at)| *at.max(begun))
+                .map_or(begun, |(_, at)| begun.max(*at))
                 .plus(cause.noticed.draw(dice));
             let confidence = u8::try_from(cause.confidence.draw(dice)).unwrap_or(100);
             // Who paid is not flagged any more, and a fault that was recalled is over.
@@ -178,8 +186,8 @@ impl Script<'_> {
                 id: StatementId([0; 32]),
                 platform,
                 at,
-                begun: *begun,
-                stage: *stage,
+                begun,
+                stage,
                 confidence,
             };
             let raised = self.raise(episode, raised, Origin::Own, dice);
@@ -239,15 +247,9 @@ impl Script<'_> {
         };
         let (index, id) = self.say(raised.platform, raised.at, Statement::Flag(flag), dice);
 
-        let mistaken = raised.stage.applied > raised.stage.deserves;
-        let rightness = if mistaken {
-            Rightness::Mistaken
-        } else {
-            Rightness::Right
-        };
         self.plan.acts[index].flag = Some(FlagTruth {
             cause: episode.number,
-            rightness,
+            is_mistaken: raised.stage.applied > raised.stage.deserves,
             taken_back: None,
         });
         RaisedFlag {
@@ -405,9 +407,10 @@ impl Script<'_> {
             if !repeats || gone || platform == source.platform {
                 continue;
             }
-            let origin = match echoed.declared {
-                EchoOrigin::Derived => Origin::Derived(source.id),
-                EchoOrigin::FirstHand => Origin::Copied,
+            let origin = if echoed.is_declared {
+                Origin::Derived(source.id)
+            } else {
+                Origin::Copied
             };
             let copy = RaisedFlag {
                 platform,
@@ -431,13 +434,12 @@ impl Script<'_> {
         };
         let at = self.scenario.start.plus(recalled.at);
         let own = |statement: &Statement| matches!(statement, Statement::Flag(flag) if flag.rule_version.is_some());
-        let mut platforms: Vec<u32> = self.plan.acts[first..]
+        let platforms: BTreeSet<u32> = self.plan.acts[first..]
             .iter()
             .filter(|act| own(&act.placed.statement) && act.placed.position.time < at)
             .map(|act| act.platform)
             .collect();
-        platforms.sort_unstable();
-        platforms.dedup();
+
         for platform in platforms {
             let recall = Recall {
                 from: None,
@@ -452,20 +454,12 @@ impl Script<'_> {
 }
 
 impl<'a> Episode<'a> {
-    fn of(number: u32, cause: &'a Cause, (begin, case): (Time, String), dice: &mut Dice) -> Self {
-        let cured_at = cause.cured.and_then(|cured| {
-            let happens = happens(dice, cured.share_ppm);
-            let at = begin.plus(cured.after.draw(dice));
-            happens.then_some(at)
-        });
-        Self::cured_at(cured_at, number, cause, (begin, case), dice)
-    }
-
-    fn cured_at(
+    /// The `nth` episode of a cause.
+    fn new(
+        (number, cause): (u32, &'a Cause),
+        nth: u64,
+        begin: Time,
         cured_at: Option<Time>,
-        number: u32,
-        cause: &'a Cause,
-        (begin, case): (Time, String),
         dice: &mut Dice,
     ) -> Self {
         let mut stages = Vec::new();
@@ -479,7 +473,7 @@ impl<'a> Episode<'a> {
         Self {
             number,
             cause,
-            case,
+            case: format!("{}-{nth}", cause.name),
             stages,
             cured_at,
         }

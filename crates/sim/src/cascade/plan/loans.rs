@@ -1,7 +1,6 @@
 //! The applications of a cause. Who is asked is part of the plan; who lends depends on the policy.
 
 use interlock_record::{Activity, Position, Statement, StatementId, Time, Withdraw, WithdrawCause};
-use interlock_rules::evidence::PositionedStatement;
 
 use super::{Act, Plan, Script, statement_id, tag};
 use crate::cascade::applications::Applicant;
@@ -42,16 +41,14 @@ impl Plan {
         let mut applicants = std::mem::take(&mut self.applicants);
         applicants.sort_by_key(|it| it.applications.first().map(|first| first.at));
         for applicant in applicants {
-            let alone = Course::of(world, &applicant, EvidenceScope::Own);
-            let mut together = Course::amid(&self.acts, world, &applicant, world.scenario.scope);
+            let alone = Course::of(&[], world, &applicant, EvidenceScope::Own);
+            let mut together = Course::of(&self.acts, world, &applicant, world.scenario.scope);
             tally.add(LoanTally::of(&applicant, &alone, &together));
             for seen in std::mem::take(&mut together.seen) {
                 self.record(seen);
             }
             self.answered.push((applicant, together));
-            self.acts
-                .retain(|act| act.placed.position.time <= world.scenario.end());
-            self.acts.sort_by_key(|act| act.placed.position);
+            self.end_at(world.scenario.end());
         }
         tally
     }
@@ -66,9 +63,8 @@ impl Plan {
         }: Seen,
     ) {
         let position = activity.position;
-        let subject = tag(self.borrower);
         let statement = Statement::Activity(Activity {
-            subject,
+            subject: tag(self.borrower),
             id_type: activity.id_type,
             kind: activity.kind,
             observed_at: activity.observed_at,
@@ -96,19 +92,8 @@ impl Plan {
             sequence: u64::from(ordinal) + 1,
             ..position
         };
-        let placed = PositionedStatement {
-            position,
-            id,
-            statement,
-            held: false,
-        };
-        self.acts.push(Act {
-            placed,
-            platform,
-            arrives,
-            flag: None,
-            is_caused: false,
-        });
+        self.acts
+            .push(Act::new(platform, id, position, arrives, statement));
         id
     }
 }

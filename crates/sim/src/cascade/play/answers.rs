@@ -6,13 +6,12 @@ use interlock_engine::local::{ApplyInputs, ManualAction, Proposal};
 use interlock_engine::replica::scope_row;
 use interlock_record::{Measure, StatementId, Time};
 use interlock_rules::evidence::{Evidence, Ids};
-use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
+use interlock_rules::timeline::Perspective;
 
 use crate::cascade::draw::{Stream, dice};
 use crate::cascade::enforcement::{Change, answer, push};
 use crate::cascade::plan::Plan;
 use crate::cascade::world::World;
-use interlock_trials::dice::Dice;
 
 /// Somebody at a platform answers a measure that waits for a person.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,32 +30,29 @@ pub struct Answer {
     pub confirms: bool,
 }
 
-/// What a platform applies to a borrower, and what its people answer on the way. `known` is all that is ever said.
+/// What a platform applies to a borrower, with what its people answer on the way added to `answers`.
+/// `known` is all that is ever said.
 pub(super) fn applied(
     world: &World<'_>,
     plan: &Plan,
     platform: u32,
     known: (&Evidence, &Ids<StatementId>),
-) -> (Vec<Change>, Vec<Answer>) {
+    answers: &mut Vec<Answer>,
+) -> Vec<Change> {
     let policies = &world.kind(platform).schedule;
     let view = Perspective::Member(world.members[platform as usize]);
-    let setting = EvaluationContext {
-        policies,
-        members: &world.all,
-        view,
-    };
-    let scope = scope_row(&timeline(&setting, known.0), known.1, policies);
+    let scope = scope_row(&world.timeline(policies, view, known.0), known.1, policies);
     let mut dice = dice(
         world.seed,
         Stream::Enforcement,
-        u64::from(plan.borrower),
-        u64::from(platform),
+        plan.borrower.into(),
+        platform.into(),
     );
 
     let mut local = LocalRow::default();
     let mut applied = Vec::new();
-    let mut answers = Vec::new();
-    let mut waits: Option<Proposal> = None;
+
+    let mut waits = None;
     let mut due: Option<Answer> = None;
     let mut now = world.scenario.start;
     loop {
@@ -68,7 +64,17 @@ pub(super) fn applied(
         .proposal(now);
         if proposal != waits {
             waits = proposal;
-            due = proposal.map(|waits| drawn(world, plan, platform, (waits, now), &mut dice));
+            due = proposal.map(|Proposal { measure, since }| {
+                let (at, confirms) = answer(world, plan, Change { at: now, measure }, &mut dice);
+                Answer {
+                    at,
+                    platform,
+                    borrower: plan.borrower,
+                    measure,
+                    since,
+                    confirms,
+                }
+            });
         }
         if let Some(answer) = due.take_if(|answer| answer.at <= now) {
             note(&answer, &mut local);
@@ -95,27 +101,8 @@ pub(super) fn applied(
             .min();
         match next.filter(|next| *next <= world.scenario.end()) {
             Some(next) => now = next,
-            None => return (applied, answers),
+            None => return applied,
         }
-    }
-}
-
-/// When somebody looks at what waits since `now`, and what the answer is.
-fn drawn(
-    world: &World<'_>,
-    plan: &Plan,
-    platform: u32,
-    (Proposal { measure, since }, now): (Proposal, Time),
-    dice: &mut Dice,
-) -> Answer {
-    let (at, confirms) = answer(world, plan, Change { at: now, measure }, dice);
-    Answer {
-        at,
-        platform,
-        borrower: plan.borrower,
-        measure,
-        since,
-        confirms,
     }
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{Statement, StatementId, Time};
+use itertools::Itertools as _;
 
 use super::Line;
 use crate::cascade::held::{HeldStatements, seen};
@@ -23,25 +24,14 @@ struct UsedTimes {
 
 /// Moves what is said to times that feeds can have, here and in the plans, and gives it in order.
 pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
-    let mut order: Vec<(Time, u32, u64, (usize, usize))> = Vec::new();
-    for (whose, plan) in plans.iter().enumerate() {
-        order.extend(plan.acts.iter().enumerate().map(|(which, act)| {
-            let position = act.placed.position;
-            // What names another statement was written after it.
-            (
-                position.time,
-                plan.borrower,
-                position.sequence,
-                (whose, which),
-            )
-        }));
-    }
-    order.sort_unstable();
+    let acts = plans.iter_mut().flat_map(|plan| &mut plan.acts);
+    // What names another statement was written after it, and so has a greater id.
+    let acts = acts.sorted_by_key(|act| (act.placed.position.time, act.placed.id));
 
     let mut said = UsedTimes::default();
-    let mut lines = Vec::with_capacity(order.len());
-    for (_, borrower, _, (whose, which)) in order {
-        let act = &mut plans[whose].acts[which];
+    let mut lines = Vec::new();
+    for act in acts {
+        let (borrower, _) = place(&act.placed.id);
         let planned = act.placed.position.time;
         let recall = match &act.placed.statement {
             Statement::Recall(recall) => Some((act.platform, recall.rule_version.clone(), planned)),
@@ -69,8 +59,7 @@ pub(super) fn lay_out(scenario: &Scenario, plans: &mut [Plan]) -> Vec<Line> {
 
     let end = scenario.end();
     for plan in plans.iter_mut() {
-        plan.acts.retain(|act| act.placed.position.time <= end);
-        plan.acts.sort_by_key(|act| act.placed.position);
+        plan.end_at(end);
     }
     lines.retain(|line| line.at <= end);
     hold(scenario, plans, &mut lines);
@@ -111,14 +100,10 @@ fn hold(scenario: &Scenario, plans: &mut [Plan], lines: &mut [Line]) {
         return;
     };
     let held = HeldStatements::of(breaker, plans.iter().flat_map(seen).collect());
-    let holds = |id: &StatementId| {
-        let (borrower, ordinal) = place(id);
-        held.holds(borrower, ordinal)
-    };
-    for act in plans.iter_mut().flat_map(|plan| &mut plan.acts) {
-        act.placed.held = holds(&act.placed.id);
+    for plan in plans {
+        held.mark(&mut plan.acts);
     }
     for line in lines {
-        line.held = holds(&line.id);
+        line.held = held.holds(&line.id);
     }
 }

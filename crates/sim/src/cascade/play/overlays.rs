@@ -25,8 +25,7 @@ pub(super) fn of(world: &World<'_>) -> Vec<Option<String>> {
     (0..scenario.platforms.count)
         .map(|platform| match &world.eyes {
             Some(eyes) if graph => {
-                let schedule = &eyes.schedules[eyes.schedule_of[platform as usize]];
-                let policy = schedule.at(scenario.start);
+                let policy = eyes.of(platform).schedule.at(scenario.start);
                 let text = given(platform).unwrap_or_else(|| BLANK.to_owned());
                 let mut overlay: DocumentMut = text.parse().expect("it was read before");
                 let peers: Array = policy.peers.iter().map(MemberId::as_str).collect();

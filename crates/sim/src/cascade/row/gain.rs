@@ -17,16 +17,14 @@ pub(super) const COLUMNS: &[Column] = &[
         "share of the money at risk that was not paid out",
         |tally, _| share(tally.gain.prevented, tally.gain.at_risk, 100.0),
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     gain!(
         "amount_prevented",
         prevented,
         "currency",
         "the same as an amount"
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     gain!(
         "bad_persons",
         bad_people,

@@ -2,7 +2,7 @@
 
 use interlock_record::Measure;
 
-use super::{Column, HOUR_MICROS, Value, days, has_losses, scaled, share};
+use super::{Column, HOUR_MICROS, Value, days, scaled, share};
 
 macro_rules! most_severe {
     ($name:literal, $measure:ident, deserved) => {
@@ -35,8 +35,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "share of losses prevented at other lenders",
         |tally, _| share(tally.harm.amount_contained, tally.amount_tried, 100.0),
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     Column::new(
         "persons_locked_elsewhere_true",
         "persons",

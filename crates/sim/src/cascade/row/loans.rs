@@ -10,16 +10,6 @@ macro_rules! loans {
     };
 }
 
-macro_rules! permille {
-    ($name:literal, $about:literal, $some:expr, $all:expr) => {
-        Column::new($name, "per mille", $about, |tally, _| {
-            share($some(&tally.loans), $all(&tally.loans), 1_000.0)
-        })
-    };
-}
-
-type Of = fn(&crate::cascade::LoanTally) -> u64;
-
 /// The columns of a run, in their order.
 pub(super) const COLUMNS: &[Column] = &[
     PLATFORMS,
@@ -38,40 +28,42 @@ pub(super) const COLUMNS: &[Column] = &[
         "lent to them if every lender knows only what it sees itself",
         alone.lent
     )
-    .resting_on(|tally| tally.loans.ring)
-    .modelled_if(has_ring),
+    .of_ring(),
     loans!(
         "ring_lent",
         "currency",
         "lent to them in the consortium",
         together.lent
     )
-    .resting_on(|tally| tally.loans.ring)
-    .modelled_if(has_ring),
-    permille!(
+    .of_ring(),
+    Column::new(
         "ring_prevented",
+        "per mille",
         "share of that money that the consortium kept",
-        (|loans| loans.alone.lent.saturating_sub(loans.together.lent)) as Of,
-        (|loans| loans.alone.lent) as Of
+        |tally, _| {
+            let alone = tally.loans.alone.lent;
+            share(
+                alone.saturating_sub(tally.loans.together.lent),
+                alone,
+                1_000.0,
+            )
+        },
     )
-    .resting_on(|tally| tally.loans.ring)
-    .modelled_if(has_ring),
+    .of_ring(),
     loans!(
         "ring_unrefused_alone",
         "currency",
         "what each had got when a lender first refused: every lender alone",
         alone.before_refusal
     )
-    .resting_on(|tally| tally.loans.ring)
-    .modelled_if(has_ring),
+    .of_ring(),
     loans!(
         "ring_unrefused",
         "currency",
         "the same in the consortium",
         together.before_refusal
     )
-    .resting_on(|tally| tally.loans.ring)
-    .modelled_if(has_ring),
+    .of_ring(),
     loans!(
         "ring_borrowers_alone",
         "persons",
@@ -95,11 +87,11 @@ pub(super) const COLUMNS: &[Column] = &[
         honest_asked
     )
     .modelled_if(has_honest_applicants),
-    permille!(
+    Column::new(
         "honest_asked_share",
+        "per mille",
         "the same as a share",
-        (|loans| loans.honest_asked) as Of,
-        (|loans| loans.honest) as Of
+        |tally, _| share(tally.loans.honest_asked, tally.loans.honest, 1_000.0),
     )
     .resting_on(|tally| tally.loans.honest_asked)
     .modelled_if(has_honest_applicants),
@@ -110,11 +102,11 @@ pub(super) const COLUMNS: &[Column] = &[
         honest_refused
     )
     .modelled_if(has_honest_applicants),
-    permille!(
+    Column::new(
         "honest_refused_share",
+        "per mille",
         "the same as a share",
-        (|loans| loans.honest_refused) as Of,
-        (|loans| loans.honest) as Of
+        |tally, _| share(tally.loans.honest_refused, tally.loans.honest, 1_000.0),
     )
     .resting_on(|tally| tally.loans.honest_refused)
     .modelled_if(has_honest_applicants),

@@ -1,8 +1,8 @@
 //! The basic columns of scenarios about locks.
 
 use super::{
-    BORROWERS, Column, HOUR_MICROS, PLATFORMS, Scenario, Tally, Value, days, has_losses,
-    mean_permille, ratio, scaled, share,
+    BORROWERS, Column, HOUR_MICROS, PLATFORMS, Scenario, Tally, Value, days, mean_permille, ratio,
+    scaled, share,
 };
 
 macro_rules! count {
@@ -184,9 +184,9 @@ pub(super) const COLUMNS: &[Column] = &[
         "branching_ratio",
         "locks per lock",
         "how many further locks a lock triggered directly; none where no receipt counts",
-        |tally, _| ratio(tally.locks_triggered, tally.generations.iter().sum()),
+        |tally, _| ratio(tally.locks_triggered, traced_locks(tally)),
     )
-    .resting_on(|tally| tally.generations.iter().sum()),
+    .resting_on(traced_locks),
     Column::new(
         "branching_first",
         "locks per lock",
@@ -196,7 +196,7 @@ pub(super) const COLUMNS: &[Column] = &[
             ratio(of(1), of(0))
         },
     )
-    .resting_on(|tally| tally.generations.iter().sum()),
+    .resting_on(traced_locks),
     Column::new(
         "generations",
         "locks",
@@ -206,7 +206,7 @@ pub(super) const COLUMNS: &[Column] = &[
             longest => Value::Count(longest),
         },
     )
-    .resting_on(|tally| tally.generations.iter().sum()),
+    .resting_on(traced_locks),
     Column::new(
         "locks_per_flag",
         "locks per flag",
@@ -242,24 +242,21 @@ pub(super) const COLUMNS: &[Column] = &[
         "currency",
         "what they tried to draw"
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     count!(
         "amount_contained",
         amount_contained,
         "currency",
         "what they could not draw, because of a measure"
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     Column::new(
         "contained",
         "per mille",
         "share of fraud losses contained",
         |tally, _| share(tally.amount_contained, tally.amount_tried, 1_000.0),
     )
-    .resting_on(|tally| tally.gain.bad_people)
-    .modelled_if(has_losses),
+    .of_losses(),
     gravest!("gravest_observe", 1),
     gravest!("gravest_review", 2),
     gravest!("gravest_reduce_limit", 3),
@@ -271,4 +268,9 @@ pub(super) const COLUMNS: &[Column] = &[
 
 const fn wrongful_cases(tally: &Tally) -> u64 {
     tally.persons_locked_wrongful + tally.persons_lock_outlived
+}
+
+/// The locks whose generation is known, because receipts count.
+fn traced_locks(tally: &Tally) -> u64 {
+    tally.generations.iter().sum()
 }

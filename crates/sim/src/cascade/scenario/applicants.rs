@@ -3,7 +3,7 @@
 use interlock_record::Span;
 use interlock_rules::text::{Item, Table};
 
-use super::read::{Files, Read, span};
+use super::read::{Files, Read};
 use super::read_cause::{MAX_AMOUNT, name};
 use super::read_parts::{MAX_WEIGHTED, numbers, overlays, share, sizes, small, spread, weighted};
 use super::{
@@ -50,8 +50,8 @@ pub struct Applicants {
     pub amount: Numbers,
     /// How many of the offers each takes; none: all of them.
     pub takes: Option<Numbers>,
-    /// Whether they pay back.
-    pub repays: Repayment,
+    /// How long after each loan they pay back. `None` if they never do: whoever refuses them is right.
+    pub repays_after: Option<Spread>,
     /// The credit line that each of them already has.
     pub line: Option<CreditLine>,
     /// Set for *regulars*, who apply nowhere. They have a credit line at each of their `lenders`, draw on
@@ -68,15 +68,6 @@ pub struct CreditLine {
     pub after: Spread,
     /// The amount of each drawdown.
     pub amount: Numbers,
-}
-
-/// Whether somebody pays back.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Repayment {
-    /// Never: whoever refuses them is right.
-    Never,
-    /// So long after each loan: whoever refuses them loses a good customer.
-    After(Spread),
 }
 
 /// All groups of a scenario.
@@ -152,7 +143,7 @@ pub(super) fn applying(table: &mut Table<'_>, platforms: u32) -> Read<Applicants
         marketplace_ppm: table.optional("marketplace_ppm", share)?.unwrap_or(0),
         amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
         takes: table.optional("takes", |item| numbers(item, 1..=most))?,
-        repays: repays(&table.require("repays")?)?,
+        repays_after: repays(&table.require("repays")?)?,
         line: None,
         draws_every: None,
     })
@@ -182,7 +173,7 @@ pub(super) fn regulars(table: &mut Table<'_>, platforms: u32, horizon: Span) -> 
         marketplace_ppm: 0,
         amount: REGULAR_AMOUNT,
         takes: None,
-        repays: Repayment::After(every),
+        repays_after: Some(every),
         line: None,
         draws_every: Some(every),
     })
@@ -201,16 +192,16 @@ fn lenders(item: &Item<'_>, most: u64) -> Read<Vec<(u64, u64)>> {
     Ok((least..=most).map(|count| (count, 1)).collect())
 }
 
-fn repays(item: &Item<'_>) -> Read<Repayment> {
+fn repays(item: &Item<'_>) -> Read<Option<Spread>> {
     if item.text() == Ok("never") {
-        return Ok(Repayment::Never);
+        return Ok(None);
     }
     let after = spread(item)
         .map_err(|_| item.error("expected \"never\", a duration like \"30d\", or two of them"))?;
     if after.least == Span::ZERO {
         return Err(item.error("expected a duration above 0s"));
     }
-    Ok(Repayment::After(after))
+    Ok(Some(after))
 }
 
 /// The platforms as far as they matter to people who apply.
@@ -240,7 +231,7 @@ pub(super) fn asked_platforms(
         checks_drawdowns: table
             .optional("checks_drawdowns", Item::boolean)?
             .unwrap_or(false),
-        accepts_proof_for: table.optional("accepts_proof_for", |item| span(item, Span::ZERO))?,
+        accepts_proof_for: table.optional("accepts_proof_for", Item::parse)?,
     })
 }
 
@@ -249,7 +240,7 @@ pub(super) fn everybody(item: &Item<'_>, groups: &[Applicants]) -> Read<Borrower
     let all: u64 = groups.iter().map(|group| u64::from(group.count)).sum();
     let count = u32::try_from(all)
         .ok()
-        .filter(|count| (1..=MAX_BORROWERS).contains(&u64::from(*count)));
+        .filter(|_| (1..=MAX_BORROWERS).contains(&all));
     let count = count.ok_or_else(|| {
         item.error(format!(
             "expected 1 to {MAX_BORROWERS} people in all, got {all}"

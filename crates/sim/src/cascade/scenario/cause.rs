@@ -140,19 +140,10 @@ pub struct Echoes {
     pub share_ppm: u64,
     /// How long after the flag.
     pub after: Spread,
-    /// Whether they say so.
-    pub declared: EchoOrigin,
+    /// Whether their flags are derived from the original. Otherwise they look like first-hand ones.
+    pub is_declared: bool,
     /// How long after the flag's end by its issuer they take theirs back; never, where left out.
     pub withdrawn_after: Option<Spread>,
-}
-
-/// Whether a platform that repeats a flag says so.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum EchoOrigin {
-    /// Its flag is derived from the other.
-    Derived,
-    /// Its flag looks like one of its own.
-    FirstHand,
 }
 
 /// The platforms from which each draw picks one.

@@ -1,7 +1,7 @@
 //! `[cut_off]`: the borrowers who pay their instalments with new credit, and how their arrears are reported.
 
 use interlock_record::{CureKind, IdType, Measure, Reason, Severity, Span};
-use interlock_rules::text::Table;
+use interlock_rules::text::{Item, Table};
 
 use super::read::{Read, span};
 use super::read_cause::{CERTAIN, MAX_AMOUNT, ONCE, stages};
@@ -50,14 +50,14 @@ pub(super) fn cut_off(table: &mut Table<'_>) -> Read<CutOff> {
         most: Span::from_days(180),
     };
     Ok(CutOff {
-        after: span(&table.require("after")?, Span::ZERO)?,
+        after: table.require("after")?.parse()?,
         defaults_ppm: share(&table.require("defaults_ppm")?)?,
         amount: numbers(&table.require("amount")?, 1..=MAX_AMOUNT)?,
         needs_ppm: table
             .optional("needs_ppm", |item| numbers(item, 1..=PPM))?
             .unwrap_or(any_need),
         catches_up: table
-            .optional("catches_up", |item| span(item, Span::ZERO))?
+            .optional("catches_up", Item::parse)?
             .unwrap_or(Span::from_days(7)),
         recovers_ppm: table.optional("recovers_ppm", share)?.unwrap_or(PPM / 2),
         recovers_after: table

@@ -4,6 +4,7 @@ use interlock_record::Measure;
 use interlock_rules::text::Table;
 
 use super::read::Read;
+use super::read_parts::share;
 use super::{PPM, Scenario};
 
 /// What the measures below `ZERO_LIMIT` do, to draws and applications alike.
@@ -46,7 +47,7 @@ impl Scenario {
 
 pub(super) fn effects(table: &mut Table<'_>) -> Read<MeasureEffects> {
     Ok(MeasureEffects {
-        proof_stops_ppm: table.require("proof_stops_ppm")?.whole(0..=PPM)?,
-        reduced_ppm: table.require("reduced_ppm")?.whole(0..=PPM)?,
+        proof_stops_ppm: share(&table.require("proof_stops_ppm")?)?,
+        reduced_ppm: share(&table.require("reduced_ppm")?)?,
     })
 }

@@ -8,19 +8,8 @@ use super::{Cause, Scenario, Topic};
 impl Scenario {
     /// An upper bound on the measures at a platform that has not flagged the borrower itself.
     pub fn reach(&self) -> Measure {
-        let of_policy = |policy: &Policy| {
-            let overlaid = self
-                .platforms
-                .overlays
-                .iter()
-                .map(|it| self.reach_of(&it.overlay.over(policy)));
-            overlaid.fold(self.reach_of(policy), Measure::max)
-        };
-        self.policies
-            .all()
-            .map(of_policy)
-            .max()
-            .unwrap_or(Measure::None)
+        let reaches = self.applied_policies().map(|it| self.reach_of(&it));
+        reaches.max().unwrap_or(Measure::None)
     }
 
     fn reach_of(&self, policy: &Policy) -> Measure {

@@ -142,15 +142,12 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     } else {
         Topic::Locks
     };
-    let (watch, collective_permille) = match topic {
-        Topic::Locks => {
-            let permille = table.optional("collective_permille", |item| item.whole(1..=1_000))?;
-            (
-                watch(table)?,
-                permille.unwrap_or(DEFAULT_COLLECTIVE_PERMILLE),
-            )
-        }
-        Topic::Loans => (Measure::Lock, DEFAULT_COLLECTIVE_PERMILLE),
+    let (collective_permille, watch) = match topic {
+        Topic::Locks => (
+            table.optional("collective_permille", |item| item.whole(1..=1_000))?,
+            table.optional("watch", watch)?,
+        ),
+        Topic::Loans => (None, None),
     };
 
     let mut policies = Schedule::constant(files.policy(&table.require("policy")?)?);
@@ -228,8 +225,8 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
         effects,
         cut_off,
         compared: compared.unwrap_or_default(),
-        watch,
-        collective_permille,
+        watch: watch.unwrap_or(Measure::Lock),
+        collective_permille: collective_permille.unwrap_or(DEFAULT_COLLECTIVE_PERMILLE),
         policies,
         platforms,
         borrowers,
@@ -241,10 +238,7 @@ fn scenario(table: &mut Table<'_>, files: &Files<'_>) -> Read<Scenario> {
     })
 }
 
-fn watch(table: &mut Table<'_>) -> Read<Measure> {
-    let Some(item) = table.take("watch") else {
-        return Ok(Measure::Lock);
-    };
+fn watch(item: &Item<'_>) -> Read<Measure> {
     match item.parse()? {
         Measure::None => Err(item.error("expected a measure above NONE")),
         measure => Ok(measure),
@@ -254,7 +248,7 @@ fn watch(table: &mut Table<'_>) -> Read<Measure> {
 fn later(item: &Item<'_>, policies: Schedule, start: Time, files: &Files<'_>) -> Read<Schedule> {
     item.table(|table| {
         let after = table.require("after")?;
-        let from = start.plus(span(&after, Span::ZERO)?);
+        let from = start.plus(after.parse()?);
         let policy = files.policy(&table.require("policy")?)?;
         policies
             .then(from, policy)

@@ -7,8 +7,8 @@ use super::applicants::{MAX_ASKED, applying};
 use super::read::{Read, span};
 use super::read_parts::{numbers, platform_of, share, spread};
 use super::{
-    Cause, Cures, Disputes, Drawdowns, DrawsAt, EchoOrigin, Echoes, MAX_EPISODES, MAX_STAGES,
-    Numbers, Observers, PPM, Recalls, Spread, Stage, Withdrawals,
+    Cause, Cures, Disputes, Drawdowns, DrawsAt, Echoes, MAX_EPISODES, MAX_STAGES, Numbers,
+    Observers, PPM, Recalls, Spread, Stage, Withdrawals,
 };
 
 /// The longest name of a cause in bytes: that of a rule version.
@@ -25,9 +25,8 @@ pub(super) const ONCE: Numbers = Numbers { least: 1, most: 1 };
 
 pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
     let now = Spread::fixed(Span::ZERO);
-    let name = name(&table.require("name")?)?;
     let read = Cause {
-        name,
+        name: name(&table.require("name")?)?,
         share_ppm: share(&table.require("share_ppm")?)?,
         customers_of: table.optional("customers_of", |item| platform_of(item, platforms))?,
         onset: spread(&table.require("onset")?)?,
@@ -48,7 +47,7 @@ pub(super) fn cause(table: &mut Table<'_>, platforms: u32) -> Read<Cause> {
             .optional("id_type", Item::parse)?
             .unwrap_or(IdType::IdNumber),
         expires: table.optional("expires", |item| span(item, Span::from_secs(1)))?,
-        lasts: table.optional("lasts", |item| span(item, Span::ZERO))?,
+        lasts: table.optional("lasts", Item::parse)?,
         stages: stages(&table.require("stages")?)?,
         withdrawn: table.optional("withdrawn", |item| item.table(withdrawn))?,
         recalled: table.optional("recalled", |item| item.table(recalled))?,
@@ -143,9 +142,7 @@ pub(super) fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
         let first = stages.is_empty();
         let stage = entry.table(|table| {
             Ok(Stage {
-                after: table
-                    .optional("after", |item| span(item, Span::ZERO))?
-                    .unwrap_or(Span::ZERO),
+                after: table.optional("after", Item::parse)?.unwrap_or(Span::ZERO),
                 goes_on_ppm: table.optional("goes_on_ppm", share)?.unwrap_or(PPM),
                 severity: table.require("severity")?.parse()?,
                 applied: table.require("applied")?.parse()?,
@@ -170,7 +167,7 @@ pub(super) fn stages(item: &Item<'_>) -> Read<Vec<Stage>> {
 
 fn withdrawn(table: &mut Table<'_>) -> Read<Withdrawals> {
     Ok(Withdrawals {
-        share_ppm: table.require("share_ppm")?.whole(0..=PPM)?,
+        share_ppm: share(&table.require("share_ppm")?)?,
         after: spread(&table.require("after")?)?,
         cause: table.require("cause")?.parse()?,
     })
@@ -185,7 +182,7 @@ fn recalled(table: &mut Table<'_>) -> Read<Recalls> {
 
 fn cured(table: &mut Table<'_>) -> Read<Cures> {
     Ok(Cures {
-        share_ppm: table.require("share_ppm")?.whole(0..=PPM)?,
+        share_ppm: share(&table.require("share_ppm")?)?,
         after: spread(&table.require("after")?)?,
         kind: table.require("kind")?.parse()?,
     })
@@ -193,25 +190,21 @@ fn cured(table: &mut Table<'_>) -> Read<Cures> {
 
 fn disputed(table: &mut Table<'_>) -> Read<Disputes> {
     Ok(Disputes {
-        share_ppm: table.require("share_ppm")?.whole(0..=PPM)?,
+        share_ppm: share(&table.require("share_ppm")?)?,
         after: spread(&table.require("after")?)?,
-        answered_ppm: table.require("answered_ppm")?.whole(0..=PPM)?,
+        answered_ppm: share(&table.require("answered_ppm")?)?,
         answer: spread(&table.require("answer")?)?,
-        upheld_ppm: table.require("upheld_ppm")?.whole(0..=PPM)?,
+        upheld_ppm: share(&table.require("upheld_ppm")?)?,
     })
 }
 
 fn echoed(table: &mut Table<'_>, platforms: u32) -> Read<Echoes> {
-    let choices = [
-        ("derived", EchoOrigin::Derived),
-        ("first-hand", EchoOrigin::FirstHand),
-    ];
-    let declared = table.choice("declared", &choices)?;
+    let is_declared = table.choice("declared", &[("derived", true), ("first-hand", false)])?;
     Ok(Echoes {
         by: seers(&table.require("by")?, platforms)?,
-        share_ppm: table.require("share_ppm")?.whole(0..=PPM)?,
+        share_ppm: share(&table.require("share_ppm")?)?,
         after: spread(&table.require("after")?)?,
-        declared: declared
+        is_declared: is_declared
             .ok_or_else(|| table.error("declared: required, \"derived\" or \"first-hand\""))?,
         withdrawn_after: table.optional("withdrawn_after", spread)?,
     })

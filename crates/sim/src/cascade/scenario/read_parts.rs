@@ -1,11 +1,12 @@
 //! The tables of the scenario file that say who there is and how long things take.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use interlock_engine::local::Overlay;
 use interlock_record::Span;
 use interlock_rules::charter::Quota;
-use interlock_rules::limits::{MAX_POLICY_BYTES, MAX_THRESHOLD};
+use interlock_rules::limits::{MAX_MEMBERS, MAX_POLICY_BYTES, MAX_THRESHOLD};
 use interlock_rules::text::{Item, Table};
 
 use crate::graph::{Direction, MAX_GRAPH_FILE_BYTES, NamedGraph, read_edge_list, read_graphml};
@@ -96,8 +97,8 @@ fn follows(item: &Item<'_>, count: u32, files: &Files<'_>) -> Read<Follows> {
         let graph = table.require("graph")?;
         match graph.text()? {
             "random" => {
-                let item = table.require("mean_degree_milli")?;
-                Ok(GraphKind::Random { mean_degree_milli: item.whole(0..=others * 1_000)? })
+                let mean_degree_milli = table.require("mean_degree_milli")?.whole(0..=others * 1_000)?;
+                Ok(GraphKind::Random { mean_degree_milli })
             }
             "preferential" => {
                 let item = table.require("links")?;
@@ -109,12 +110,12 @@ fn follows(item: &Item<'_>, count: u32, files: &Files<'_>) -> Read<Follows> {
                 if !degree.is_multiple_of(2) {
                     return Err(item.error(format!("expected an even number, got {degree}")));
                 }
-                let rewired_ppm = table.require("rewired_ppm")?.whole(0..=PPM)?;
+                let rewired_ppm = share(&table.require("rewired_ppm")?)?;
                 Ok(GraphKind::SmallWorld { degree, rewired_ppm })
             }
             "degrees" => {
                 let item = table.require("degrees")?;
-                let degrees = item.list(interlock_rules::limits::MAX_MEMBERS)?;
+                let degrees = item.list(MAX_MEMBERS)?;
                 if degrees.len() != count as usize {
                     return Err(item.error(format!(
                         "expected a number for each of {count} platforms, got {}",
@@ -200,9 +201,9 @@ pub(super) fn members(
             members.extend(free.take(wanted));
         }
         (None, Some(item)) => {
-            for entry in item.list(interlock_rules::limits::MAX_MEMBERS)? {
+            for entry in item.list(MAX_MEMBERS)? {
                 let platform = platform_of(&entry, platforms)?;
-                if taken.contains(&platform) || members.contains(&platform) {
+                if !taken.insert(platform) {
                     return Err(entry.error("expected each platform in one group only"));
                 }
                 members.push(platform);
@@ -288,13 +289,10 @@ pub(super) fn spread(item: &Item<'_>) -> Read<Spread> {
 }
 
 /// One whole number, or the least and the most of them.
-pub(super) fn numbers(item: &Item<'_>, range: std::ops::RangeInclusive<u64>) -> Read<Numbers> {
+pub(super) fn numbers(item: &Item<'_>, range: RangeInclusive<u64>) -> Read<Numbers> {
     let Ok(ends) = item.list(2) else {
-        let number = item.whole(range)?;
-        return Ok(Numbers {
-            least: number,
-            most: number,
-        });
+        let least = item.whole(range)?;
+        return Ok(Numbers { least, most: least });
     };
     let [least, most] = ends.as_slice() else {
         return Err(item.error("expected two whole numbers, the least and the most"));
@@ -334,7 +332,7 @@ pub(super) fn platform(name: &str, count: u32) -> Option<u32> {
     number.checked_sub(1).filter(|platform| *platform < count)
 }
 
-pub(super) fn small(item: &Item<'_>, range: std::ops::RangeInclusive<u64>) -> Read<u32> {
+pub(super) fn small(item: &Item<'_>, range: RangeInclusive<u64>) -> Read<u32> {
     let number = item.whole(range)?;
     u32::try_from(number).map_err(|_| item.error("expected a number below 2^32"))
 }

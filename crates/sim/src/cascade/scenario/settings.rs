@@ -8,7 +8,7 @@ use interlock_rules::text::{FileError, check_toml_limits};
 use toml_edit::{DocumentMut, Item, Value};
 
 /// A value that takes the place of another.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Setting {
     /// Where: the keys on the way, separated by dots. An entry of a list is named by its number from
     /// 0, or by its `name`.

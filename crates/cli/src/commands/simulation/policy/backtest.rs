@@ -24,6 +24,7 @@ use interlock_rules::evidence::jsonl::{EvidenceFile, InertLine};
 use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::Coverage;
 use interlock_tables::{CauseKind, Mistakes, Zone};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use self::maps::{ListFile, MapArgs};
@@ -295,11 +296,11 @@ impl BacktestCommand {
             );
         }
 
-        let folded = lists
+        let mut folded = lists
             .lenders()
             .into_iter()
-            .map(|it| it.to_string().to_lowercase());
-        if folded.collect::<BTreeSet<_>>().len() < lists.lenders().len() {
+            .map(|it| it.as_str().to_lowercase());
+        if !folded.all_unique() {
             return Err(
                 Failure::usage("--evidence: two lenders' names differ only in case").into(),
             );
@@ -348,11 +349,7 @@ fn require_evidence(member: MemberId, members: &BTreeSet<MemberId>) -> Result<()
     if members.contains(&member) {
         return Ok(());
     }
-    let names = members
-        .iter()
-        .map(ToString::to_string)
-        .collect::<Vec<_>>()
-        .join(", ");
+    let names = members.iter().join(", ");
     Err(Failure::usage(format!(
         "--member: expected a lender in the evidence ({names}), got {member}"
     )))
@@ -376,7 +373,7 @@ fn warn(
             .take(MAX_BUYERS_NAMED)
             .map(|it| format!("{it:?}"));
         let more = (outside_buyers.len() > MAX_BUYERS_NAMED).then(|| "and others".to_owned());
-        let buyers = named.chain(more).collect::<Vec<_>>().join(", ");
+        let buyers = named.chain(more).join(", ");
         say(&format!(
             "warning: loans stay flagged after a sale to a buyer without a list: {buyers}"
         ));

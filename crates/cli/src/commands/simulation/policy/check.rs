@@ -9,9 +9,10 @@ use interlock_admin::exit::Exit;
 use interlock_admin::wording::counted;
 use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity, Span};
 use interlock_rules::policy::{
-    ActivityRule, Confirm, CurePolicy, CureScope, Policy, ReasonPolicy,
+    Confirm, CureScope, Policy,
     warnings::{reach, warnings},
 };
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::eval::read_policy;
@@ -138,7 +139,35 @@ impl Summary {
             })
         };
         let is_manual = |measure: &Measure| policy.confirm_of(*measure) == Confirm::Manual;
+        let reasons = policy.reasons.iter().map(|(&reason, it)| ReasonRow {
+            reason,
+            points: it.points,
+            max_life: it.max_life,
+            ceiling: it.ceiling,
+            disputed_ceiling: it.disputed_ceiling,
+            propagates: it.propagates,
+            decay: it
+                .decay
+                .iter()
+                .map(|step| (step.after, step.percent))
+                .collect(),
+        });
+        let activities = policy.activities.iter().map(|it| ActivityRow {
+            kind: it.kind,
+            within: it.within,
+            lenders: it.lenders,
+            measure: it.measure,
+        });
         let ceilings = policy.id_type_ceilings.iter();
+        let cures = policy.cures.iter().map(|(&cure, it)| CureRow {
+            cure,
+            reasons: it.reasons.iter().copied().collect(),
+            scope: match it.scope {
+                CureScope::Own => "own",
+                CureScope::Any => "any",
+            },
+            percent: it.percent,
+        });
 
         Self {
             file,
@@ -148,49 +177,24 @@ impl Summary {
             witness_points: policy.witness_points,
             exit_percent: policy.exit_percent,
             skin_in_game: policy.skin_in_game,
-            reasons: policy
-                .reasons
-                .iter()
-                .map(|(reason, row)| ReasonRow::of(*reason, row))
-                .collect(),
+            reasons: reasons.collect(),
             overdue_days: policy.overdue_days,
             rules: Measure::ALL.iter().rev().flat_map(rules_of).collect(),
             manual: Measure::ALL.iter().copied().filter(is_manual).collect(),
-            activities: policy.activities.iter().map(ActivityRow::from).collect(),
+            activities: activities.collect(),
             id_types: ceilings
-                .map(|(id_type, ceiling)| IdTypeRow {
-                    id_type: *id_type,
-                    ceiling: *ceiling,
-                })
+                .map(|(&id_type, &ceiling)| IdTypeRow { id_type, ceiling })
                 .collect(),
-            cures: policy
-                .cures
-                .iter()
-                .map(|(cure, row)| CureRow::of(*cure, row))
-                .collect(),
+            cures: cures.collect(),
             warnings: warnings(policy).iter().map(ToString::to_string).collect(),
         }
     }
 
     /// The tables, each set in by two spaces.
     fn tables(&self) -> Vec<Table> {
-        let mut severities = Severity::ALL.iter().map(|severity| severity.name());
-        let mut next = || severities.next().unwrap_or_default();
-        let points = [next(), next(), next(), next()];
-        let [low, medium, high, critical] = points;
-        let mut reasons = Table::new(&[
-            "REASON",
-            low,
-            medium,
-            high,
-            critical,
-            "LIFE",
-            "CEILING",
-            "DISPUTED",
-            "PROPAGATES",
-            "DECAY",
-        ])
-        .right(&points);
+        let points = Severity::ALL.iter().map(|it| it.name()).collect_vec();
+        let rest = ["LIFE", "CEILING", "DISPUTED", "PROPAGATES", "DECAY"];
+        let mut reasons = Table::new(&[&["REASON"][..], &points, &rest].concat()).right(&points);
         self.reasons.iter().for_each(|row| reasons.row(row.cells()));
 
         let titles = [
@@ -214,8 +218,12 @@ impl Summary {
             measure,
         } in &self.activities
         {
-            let cells = [measure.to_string(), lenders.to_string(), kind.to_string()];
-            activities.row(cells.into_iter().chain([within.to_string()]));
+            activities.row([
+                measure.to_string(),
+                lenders.to_string(),
+                kind.to_string(),
+                within.to_string(),
+            ]);
         }
 
         let mut id_types = Table::new(&["ID TYPE", "CEILING"]);
@@ -231,9 +239,12 @@ impl Summary {
             percent,
         } in &self.cures
         {
-            let reasons: Vec<&str> = reasons.iter().map(|reason| reason.name()).collect();
-            let cells = [cure.to_string(), (*scope).to_owned(), format!("{percent}%")];
-            cures.row(cells.into_iter().chain([reasons.join(", ")]));
+            cures.row([
+                cure.to_string(),
+                (*scope).to_owned(),
+                format!("{percent}%"),
+                reasons.iter().join(", "),
+            ]);
         }
 
         let mut days = Table::new(&["SEVERITY", "FROM DAYS OVERDUE"]).right(&["FROM DAYS OVERDUE"]);
@@ -249,60 +260,12 @@ impl Summary {
     }
 }
 
-impl From<&ActivityRule> for ActivityRow {
-    fn from(rule: &ActivityRule) -> Self {
-        let ActivityRule {
-            kind,
-            within,
-            lenders,
-            measure,
-        } = *rule;
-        Self {
-            kind,
-            within,
-            lenders,
-            measure,
-        }
-    }
-}
-
-impl CureRow {
-    fn of(cure: CureKind, policy: &CurePolicy) -> Self {
-        Self {
-            cure,
-            reasons: policy.reasons.iter().copied().collect(),
-            scope: match policy.scope {
-                CureScope::Own => "own",
-                CureScope::Any => "any",
-            },
-            percent: policy.percent,
-        }
-    }
-}
-
 impl ReasonRow {
-    fn of(reason: Reason, policy: &ReasonPolicy) -> Self {
-        Self {
-            reason,
-            points: policy.points,
-            max_life: policy.max_life,
-            ceiling: policy.ceiling,
-            disputed_ceiling: policy.disputed_ceiling,
-            propagates: policy.propagates,
-            decay: policy
-                .decay
-                .iter()
-                .map(|step| (step.after, step.percent))
-                .collect(),
-        }
-    }
-
     fn cells(&self) -> [String; 10] {
-        let decay: Vec<String> = self
+        let mut decay = self
             .decay
             .iter()
-            .map(|(after, percent)| format!("{percent}% after {after}"))
-            .collect();
+            .map(|(after, percent)| format!("{percent}% after {after}"));
         let [low, medium, high, critical] = self.points.map(|points| points.to_string());
         [
             self.reason.to_string(),
@@ -362,8 +325,11 @@ impl fmt::Display for Summary {
                 ""
             }
         )?;
-        let manual: Vec<&str> = self.manual.iter().map(|measure| measure.name()).collect();
-        write!(f, "\n  waits for a person: {}", manual.join(", "))?;
+        write!(
+            f,
+            "\n  waits for a person: {}",
+            self.manual.iter().join(", ")
+        )?;
 
         for table in self.tables() {
             write!(f, "\n{table}")?;

@@ -17,7 +17,7 @@ use interlock_rules::timeline::{EvaluationContext, Perspective, timeline};
 use serde::Serialize;
 
 use crate::exit::say;
-use crate::output::{Format, Output};
+use crate::output::Output;
 use crate::table::Table;
 use crate::times::Told as _;
 use crate::times::{self, TypedTime};
@@ -99,11 +99,7 @@ impl Eval {
         let at = self.at.map(TypedTime::without_node).transpose()?;
         let at = at.map_or_else(clock::now, |at| at.told("--at"));
         for (subject, evidence) in &file.subjects(&members) {
-            let row = row(&setting, subject, evidence, at);
-            match output.format {
-                Format::Json => output.json(&row)?,
-                Format::Human => output.line(&row)?,
-            }
+            output.result(&row(&setting, subject, evidence, at))?;
         }
         Ok(Exit::Done)
     }
@@ -169,24 +165,17 @@ pub(crate) fn schedule(arguments: &[String]) -> anyhow::Result<Schedule> {
     for argument in arguments {
         let (path, from) = split_policy(argument)?;
         let policy = read_policy(&path)?;
-        schedule = Some(match (schedule, from) {
-            (None, None) => Schedule::constant(policy),
-            (None, Some(from)) => {
-                return Err(Failure::usage(format!(
-                    "--policy {argument}: the first policy holds from the beginning, expected no time, got {from}"
-                ))
-                .into());
-            }
-            (Some(_), None) => {
-                return Err(Failure::usage(format!(
-                    "--policy {argument}: expected the time from which it holds, as in {argument}@2026-01-01T00:00:00Z"
-                ))
-                .into());
-            }
-            (Some(before), Some(from)) => before
-                .then(from, policy)
-                .map_err(|error| Failure::usage(format!("--policy {argument}: {error}")))?,
-        });
+        let next = match (schedule, from) {
+            (None, None) => Ok(Schedule::constant(policy)),
+            (None, Some(from)) => Err(format!(
+                "the first policy holds from the beginning, expected no time, got {from}"
+            )),
+            (Some(_), None) => Err(format!(
+                "expected the time from which it holds, as in {argument}@2026-01-01T00:00:00Z"
+            )),
+            (Some(before), Some(from)) => before.then(from, policy).map_err(|it| it.to_string()),
+        };
+        schedule = Some(next.map_err(|why| Failure::usage(format!("--policy {argument}: {why}")))?);
     }
     // clap asks for at least one.
     schedule.ok_or_else(|| Failure::usage("--policy: expected a policy file").into())

@@ -57,12 +57,10 @@ impl Sample {
 
     /// Its name and description, as `--help` has them.
     fn listed(self, policy: Option<String>) -> Listed {
-        let value = self.to_possible_value();
-        let name = value.as_ref().map(|value| value.get_name().to_owned());
-        let about = value.and_then(|value| value.get_help().map(ToString::to_string));
+        let value = self.to_possible_value().expect("no sample is hidden");
         Listed {
-            name: name.unwrap_or_default(),
-            about: about.unwrap_or_default(),
+            name: value.get_name().to_owned(),
+            about: value.get_help().map_or_default(ToString::to_string),
             policy,
         }
     }

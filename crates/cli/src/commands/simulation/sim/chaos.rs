@@ -1,6 +1,6 @@
 //! `interlock sim chaos`: trials of the protocol.
 
-use std::fmt::Write as _;
+use std::fmt;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
@@ -10,9 +10,10 @@ use interlock_admin::wording::counted;
 use interlock_record::Span;
 use interlock_trials::network::Trace;
 use interlock_trials::trial::{Outcome, Plan, State, Tally, Trial, TrialShape, Trials};
+use itertools::Itertools as _;
 use serde::Serialize;
 
-use super::run::{Stopped, progress};
+use super::run::progress;
 use super::source::cores;
 use super::trials::Rows;
 use crate::output::Output;
@@ -101,7 +102,7 @@ impl ShapeArgs {
 /// A trial that failed.
 #[derive(Debug, Serialize)]
 struct Failed {
-    commit: String,
+    commit: &'static str,
     seed: u64,
     wrong: String,
     repeat: String,
@@ -153,15 +154,14 @@ impl Chaos {
             }
             tally.merge(&outcome.tally);
             if let Some(rows) = &mut rows {
-                rows.write(&trial, &outcome)
-                    .map_err(|error| Some(Stopped(error)))?;
+                rows.write(&trial, &outcome).map_err(Some)?;
             }
             bar.inc(1);
             Ok(())
         });
         bar.finish_and_clear();
 
-        if let Err(Some(Stopped(error))) = ended {
+        if let Err(Some(error)) = ended {
             return Err(error);
         }
         if let Some((trial, wrong)) = failed {
@@ -210,29 +210,13 @@ impl Chaos {
             .shrink(&trial.plan())
             .unwrap_or_else(|| (Plan::default(), wrong));
         let failed = Failed {
-            commit: COMMIT.to_owned(),
+            commit: COMMIT,
             seed: trial.seed,
             wrong,
             repeat: self.shape.repeats(trial.seed),
             faults: plan.faults.iter().map(ToString::to_string).collect(),
         };
-        if output.is_json() {
-            output.json(&failed)?;
-            return Ok(Exit::No);
-        }
-        let Failed {
-            commit,
-            seed,
-            wrong,
-            repeat,
-            faults,
-        } = failed;
-        output.line(format!("seed {seed} fails at {commit}: {wrong}"))?;
-        output.line(format!("repeat it with: {repeat}"))?;
-        output.line(format!("it takes {}:", counted(faults.len(), "fault")))?;
-        faults
-            .iter()
-            .try_for_each(|fault| output.line(format!("  {fault}")))?;
+        output.result(&failed)?;
         Ok(Exit::No)
     }
 
@@ -266,6 +250,15 @@ impl Chaos {
     }
 }
 
+impl fmt::Display for Failed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "seed {} fails at {COMMIT}: {}", self.seed, self.wrong)?;
+        writeln!(f, "repeat it with: {}", self.repeat)?;
+        write!(f, "it takes {}:", counted(self.faults.len(), "fault"))?;
+        self.faults.iter().try_for_each(|it| write!(f, "\n  {it}"))
+    }
+}
+
 impl Report {
     fn of(seeds: u64, tally: &Tally) -> Self {
         Self {
@@ -284,27 +277,19 @@ impl Report {
 impl ShapeArgs {
     /// The command that repeats a seed.
     fn repeats(&self, seed: u64) -> String {
-        let usual = TrialShape::USUAL;
-        let mut command = format!("interlock sim chaos --seed {seed}");
-        for (name, value, default) in [
-            (
-                "members",
-                self.members.to_string(),
-                usual.members.to_string(),
-            ),
-            ("absent", self.absent.to_string(), usual.absent.to_string()),
-            ("lasts", self.lasts.to_string(), usual.lasts.to_string()),
-            ("faults", self.faults.to_string(), usual.faults.to_string()),
-            (
-                "statements",
-                self.statements.to_string(),
-                usual.statements.to_string(),
-            ),
-        ] {
-            if value != default {
-                let _ = write!(command, " --{name} {value}");
-            }
-        }
-        command
+        let options = |shape: TrialShape| {
+            [
+                format!(" --members {}", shape.members),
+                format!(" --absent {}", shape.absent),
+                format!(" --lasts {}", shape.lasts),
+                format!(" --faults {}", shape.faults),
+                format!(" --statements {}", shape.statements),
+            ]
+        };
+        let usual = options(TrialShape::USUAL);
+        let mut changed = options(self.shape())
+            .into_iter()
+            .filter(|it| !usual.contains(it));
+        format!("interlock sim chaos --seed {seed}{}", changed.join(""))
     }
 }

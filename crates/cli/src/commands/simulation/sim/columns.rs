@@ -2,6 +2,7 @@
 
 use interlock_admin::exit::Failure;
 use interlock_sim::cascade::{Column, NET, Scenario, Topic, column, known_columns};
+use itertools::Itertools as _;
 use serde::{Deserialize, Serialize};
 
 /// The names of a benefit and of the cost that it is weighed against.
@@ -80,8 +81,5 @@ pub(super) fn require(columns: &[&Column], name: &str) -> Result<(), Failure> {
 }
 
 fn expected<'a>(columns: impl Iterator<Item = &'a Column>) -> String {
-    format!(
-        "expected one of {}",
-        columns.map(|it| it.name).collect::<Vec<_>>().join(", ")
-    )
+    format!("expected one of {}", columns.map(|it| it.name).join(", "))
 }

@@ -1,7 +1,7 @@
 //! The directory of results: which files it has, and how they are written.
 
 use std::fs::{self, File};
-use std::io::{BufWriter, Write as _};
+use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
 #[cfg(not(feature = "parquet"))]
@@ -40,21 +40,12 @@ pub(super) const MANIFEST: &str = "manifest.json";
 pub(super) struct Directory {
     path: PathBuf,
     rows: BufWriter<File>,
-    details: Details,
+    /// The files beside the rows, which depend on what the scenario is about.
+    details: Vec<(BufWriter<File>, WriteRun)>,
 }
 
-/// The files beside the rows: they depend on what the scenario is about.
-#[derive(Debug)]
-enum Details {
-    Locks {
-        daily: BufWriter<File>,
-        lags: BufWriter<File>,
-        generations: BufWriter<File>,
-    },
-    Loans {
-        lent: BufWriter<File>,
-    },
-}
+/// Appends a run to one of the files beside the rows.
+type WriteRun = fn(&Scenario, &Run, &mut BufWriter<File>) -> io::Result<()>;
 
 impl Directory {
     /// Begins the files in a directory, which is created where it is not there. `keys` are those of
@@ -67,20 +58,22 @@ impl Directory {
         fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
         let mut rows = open(path, ROWS)?;
         write_header(&row_columns(scenario), keys, &mut rows)?;
-        let begin = |name: &str, header: &str| {
+        let begin = |name: &str, header: &str, write: WriteRun| {
             let mut file = open(path, name)?;
             writeln!(file, "{header}")?;
-            Ok::<_, anyhow::Error>(file)
+            anyhow::Ok((file, write))
         };
         let details = match scenario.topic() {
-            Topic::Locks => Details::Locks {
-                daily: begin(DAILY, DAILY_HEADER)?,
-                lags: begin(LAGS, LAGS_HEADER)?,
-                generations: begin(GENERATIONS, GENERATIONS_HEADER)?,
-            },
-            Topic::Loans => Details::Loans {
-                lent: begin(LENT, LENT_HEADER)?,
-            },
+            Topic::Locks => vec![
+                begin(DAILY, DAILY_HEADER, |scenario, run, to| {
+                    write_daily(scenario, run, to)
+                })?,
+                begin(LAGS, LAGS_HEADER, |_, run, to| write_lags(run, to))?,
+                begin(GENERATIONS, GENERATIONS_HEADER, |_, run, to| {
+                    write_generations(run, to)
+                })?,
+            ],
+            Topic::Loans => vec![begin(LENT, LENT_HEADER, |_, run, to| write_lent(run, to))?],
         };
         Ok(Self {
             path: path.to_owned(),
@@ -92,17 +85,8 @@ impl Directory {
     /// Writes a run.
     pub(super) fn take(&mut self, scenario: &Scenario, run: &Run, row: &Row) -> anyhow::Result<()> {
         write_rows(std::slice::from_ref(row), &mut self.rows)?;
-        match &mut self.details {
-            Details::Locks {
-                daily,
-                lags,
-                generations,
-            } => {
-                write_daily(scenario, run, daily)?;
-                write_lags(run, lags)?;
-                write_generations(run, generations)?;
-            }
-            Details::Loans { lent } => write_lent(run, lent)?,
+        for (file, write) in &mut self.details {
+            write(scenario, run, file)?;
         }
         if let Some(log) = &run.log {
             let path = self.path.join(EVENTS);
@@ -115,17 +99,8 @@ impl Directory {
     /// Ends the files.
     pub(super) fn finish(mut self, keys: &[&str], rows: &[Row]) -> anyhow::Result<()> {
         self.rows.flush()?;
-        match &mut self.details {
-            Details::Locks {
-                daily,
-                lags,
-                generations,
-            } => {
-                for file in [daily, lags, generations] {
-                    file.flush()?;
-                }
-            }
-            Details::Loans { lent } => lent.flush()?,
+        for (file, _) in &mut self.details {
+            file.flush()?;
         }
         parquet(&self.path, keys, rows)
     }

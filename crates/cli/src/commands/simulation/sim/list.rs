@@ -56,7 +56,7 @@ impl List {
         if let Some(directory) = &self.write {
             fs::create_dir(directory)
                 .with_context(|| format!("cannot create {}", directory.display()))?;
-            for (file, text) in shipped.files() {
+            for (file, text) in shipped.files {
                 let path = directory.join(file);
                 fs::write(&path, text)
                     .with_context(|| format!("cannot write {}", path.display()))?;

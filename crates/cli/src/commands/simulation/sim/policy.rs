@@ -6,6 +6,7 @@ use clap::ValueEnum as _;
 use interlock_admin::exit::Failure;
 use interlock_admin::file::read_policy_text;
 use interlock_sim::cascade::scenario::Setting;
+use itertools::Itertools as _;
 
 use crate::commands::simulation::policy::show::Sample;
 
@@ -48,8 +49,8 @@ impl Replacement {
                 let samples = Sample::value_variants()
                     .iter()
                     .filter_map(Sample::to_possible_value);
-                let samples: Vec<_> = samples.map(|it| it.get_name().to_owned()).collect();
-                let expected = format!("expected {OWN}, {} or a policy file", samples.join(", "));
+                let samples = samples.map(|it| it.get_name().to_owned()).join(", ");
+                let expected = format!("expected {OWN}, {samples} or a policy file");
                 return Err(Failure::bad_input(format!("--policy {name}: {expected}")).into());
             }
         };

@@ -150,16 +150,13 @@ impl SimRun {
                 (scope != SimulationScope::Sensitivity).then(|| msg!(sim_note_sensitivity)),
                 self.html.is_none().then(|| msg!(sim_note_more)),
             ];
-            let hints: Vec<_> = if shows_all {
-                Vec::new()
-            } else {
-                hints.into_iter().flatten().collect()
-            };
-            if shows_all || !hints.is_empty() {
+            if shows_all || hints.iter().any(Option::is_some) {
                 output.line("")?;
             }
-            for hint in &hints {
-                output.line(paragraph(&hint.text(language)))?;
+            if !shows_all {
+                for hint in hints.iter().flatten() {
+                    output.line(paragraph(&hint.text(language)))?;
+                }
             }
         }
 
@@ -320,8 +317,7 @@ impl SimRun {
         outcome
             .analyse(self.scope(&scenario), runs, &|| bar.inc(1))
             .map_err(|error| Stopped::from(error).0)?;
-        let mut report = Report::of(&scenario, &runs, &rows, &outcome);
-        report.policy = name;
+        let report = Report::of(name, &scenario, &runs, &rows, &outcome);
         Ok((report, outcome))
     }
 

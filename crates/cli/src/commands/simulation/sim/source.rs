@@ -9,6 +9,7 @@ use interlock_admin::file::{read_text_within, read_toml_text};
 use interlock_rules::text::FileError;
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::{SHIPPED, Scenario, Shipped};
+use itertools::Itertools as _;
 
 use super::policy::Replacement;
 
@@ -79,22 +80,18 @@ impl Source {
         if !is_path && let Some(shipped) = Shipped::named(name) {
             return Ok(Self::Shipped(shipped));
         }
-        if path.is_dir() {
-            let path = path.join(SCENARIO_FILE);
+        if is_path || path.exists() {
+            let path = if path.is_dir() {
+                path.join(SCENARIO_FILE)
+            } else {
+                path.to_owned()
+            };
             let text = read_toml_text(&path)?;
             return Ok(Self::File { path, text });
         }
-        if is_path || path.exists() {
-            return Ok(Self::File {
-                path: path.to_owned(),
-                text: read_toml_text(path)?,
-            });
-        }
-        let names: Vec<&str> = SHIPPED.iter().map(|shipped| shipped.name).collect();
-        let message = format!(
-            "{name}: expected a scenario file or one of the shipped scenarios {}",
-            names.join(", ")
-        );
+        let names = SHIPPED.iter().map(|shipped| shipped.name).join(", ");
+        let message =
+            format!("{name}: expected a scenario file or one of the shipped scenarios {names}");
         Err(Failure::bad_input(message).into())
     }
 

@@ -7,8 +7,9 @@ use interlock_admin::wording::printable;
 use interlock_report::gain::{FEW_EVENTS, Figure};
 use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Assumption;
-use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, Summary, row_columns};
+use interlock_sim::cascade::{Column, Estimate, QUANTILES, Runs, Scenario, points};
 use interlock_sim_report::{COMPARED, FigureMean, HEADLINE, Outcome, PairedRuns};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::table::Table;
@@ -23,7 +24,7 @@ pub(super) struct Report {
     scenario: String,
     /// The value of `--policy`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub policy: Option<String>,
+    policy: Option<String>,
     seed: u64,
     reps: u32,
     #[serde(skip)]
@@ -66,19 +67,12 @@ struct ColumnReport {
     /// How many runs have a value.
     runs: usize,
     /// None where no run has a value.
-    mean: Option<EstimateReport>,
-    quantiles: BTreeMap<String, EstimateReport>,
+    mean: Option<Estimate>,
+    quantiles: BTreeMap<String, Estimate>,
     #[serde(skip_serializing_if = "Option::is_none")]
     few_events: Option<bool>,
     #[serde(skip)]
     is_shown_as_unmodelled: bool,
-}
-
-#[derive(Debug, Serialize)]
-struct EstimateReport {
-    value: f64,
-    low: f64,
-    high: f64,
 }
 
 impl MeanReport {
@@ -93,53 +87,48 @@ impl MeanReport {
     }
 }
 
-impl From<Estimate> for EstimateReport {
-    fn from(estimate: Estimate) -> Self {
-        Self {
-            value: estimate.value,
-            low: estimate.low,
-            high: estimate.high,
-        }
-    }
-}
-
 impl Report {
     /// What the rows of one scenario say.
-    pub(super) fn of(scenario: &Scenario, runs: &Runs, rows: &[Row], outcome: &Outcome) -> Self {
+    pub(super) fn of(
+        policy: Option<String>,
+        scenario: &Scenario,
+        runs: &Runs,
+        rows: &[Row],
+        outcome: &Outcome,
+    ) -> Self {
         let Runs { seed, reps, .. } = *runs;
-        let order = row_columns(scenario);
-        let columns = order.iter().enumerate().map(|(index, column)| {
-            let values: Vec<f64> = rows
-                .iter()
-                .filter_map(|row| row.values.get(index)?.number())
-                .collect();
-            let summary = Summary::of(&values);
-            let quantiles = summary
-                .iter()
-                .flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
-            let few_events = outcome.mean(column.name).map(|it| it.events < FEW_EVENTS);
+        let point = points(rows).remove(0);
+        let columns = point
+            .columns
+            .iter()
+            .zip(point.summaries)
+            .map(|(column, summary)| {
+                let quantiles = summary
+                    .iter()
+                    .flat_map(|summary| QUANTILES.iter().zip(summary.quantiles));
+                let few_events = outcome.mean(column.name).map(|it| it.events < FEW_EVENTS);
 
-            let report = ColumnReport {
-                unit: column.unit,
-                about: column.about,
-                runs: values.len(),
-                quantiles: quantiles
-                    .map(|(q, estimate)| (q.to_string(), estimate.into()))
-                    .collect(),
-                mean: summary.map(|summary| summary.mean.into()),
-                few_events,
-                is_shown_as_unmodelled: !column.is_modelled(scenario),
-            };
-            (column.name, report)
-        });
+                let report = ColumnReport {
+                    unit: column.unit,
+                    about: column.about,
+                    runs: summary.as_ref().map_or(0, |it| it.runs),
+                    quantiles: quantiles
+                        .map(|(q, estimate)| (q.to_string(), estimate))
+                        .collect(),
+                    mean: summary.map(|summary| summary.mean),
+                    few_events,
+                    is_shown_as_unmodelled: !column.is_modelled(scenario),
+                };
+                (column.name, report)
+            });
 
         Self {
             scenario: scenario.name.clone(),
-            policy: None,
+            policy,
             seed,
             reps,
             columns: columns.collect(),
-            order,
+            order: point.columns,
             gain: gain(&outcome.stated),
             sensitivity: outcome.varied.iter().map(variation).collect(),
         }
@@ -204,19 +193,13 @@ impl fmt::Display for Report {
         let policy = self
             .policy
             .as_ref()
-            .map(|it| format!(" under {}", printable(it)));
-        writeln!(
-            f,
-            "{}{}: {runs}, seed {}",
-            self.scenario,
-            policy.unwrap_or_default(),
-            self.seed
-        )?;
+            .map_or_default(|it| format!(" under {}", printable(it)));
+        writeln!(f, "{}{policy}: {runs}, seed {}", self.scenario, self.seed)?;
 
-        let columns = self.order.iter().filter_map(|column| {
-            let report = self.columns.get(column.name)?;
-            Some((column.name, report))
-        });
+        let columns = self
+            .order
+            .iter()
+            .map(|it| (it.name, &self.columns[it.name]));
         if self.reps == 1 {
             let mut table =
                 Table::new(&["column", "value", "unit", "what it says"]).right(&["value"]);
@@ -241,35 +224,22 @@ impl fmt::Display for Report {
             "95 %",
             "runs",
         ];
-        let titles: Vec<&str> = ["column"]
-            .into_iter()
-            .chain(numbers)
-            .chain(["unit"])
-            .collect();
+        let titles = [&["column"][..], &numbers, &["unit"]].concat();
         let mut table = Table::new(&titles).right(&numbers);
 
         for (name, report) in columns {
             let mut cells = vec![name.to_owned()];
-            let mut quantiles = report.quantiles.values();
-            let found = (
-                &report.mean,
-                quantiles.next(),
-                quantiles.next(),
-                quantiles.next(),
-            );
-            match found {
-                _ if report.is_shown_as_unmodelled => {
-                    cells.push(NOT_MODELLED.to_owned());
-                    cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 5));
-                }
-                (Some(mean), Some(least), Some(median), Some(most)) => {
+            match (&report.mean, report.quantiles.values().collect_array::<3>()) {
+                _ if report.is_shown_as_unmodelled => cells.push(NOT_MODELLED.to_owned()),
+                (Some(mean), Some([least, median, most])) => {
                     for estimate in [mean, median] {
                         cells.extend([report.marked(estimate.value), interval(estimate)]);
                     }
                     cells.extend([least, most].map(|estimate| number(estimate.value)));
                 }
-                _ => cells.extend(std::iter::repeat_n(NO_VALUE.to_owned(), 6)),
+                _ => {}
             }
+            cells.resize(numbers.len(), NO_VALUE.to_owned());
             cells.push(report.runs.to_string());
             cells.push(report.unit.to_owned());
             table.row(cells);
@@ -281,7 +251,7 @@ impl fmt::Display for Report {
     }
 }
 
-fn interval(estimate: &EstimateReport) -> String {
+fn interval(estimate: &Estimate) -> String {
     format!("{} to {}", number(estimate.low), number(estimate.high))
 }
 

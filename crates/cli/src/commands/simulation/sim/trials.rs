@@ -7,6 +7,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use interlock_admin::exit::Failure;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
+use itertools::Itertools as _;
 use serde::{Deserialize, Serialize};
 
 use super::directory::{MANIFEST, ROWS};
@@ -69,8 +70,11 @@ impl Rows {
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
         let manifest = out.join(MANIFEST);
         let path = out.join(ROWS);
-        let names: Vec<String> = State::ALL.iter().map(|state| column(*state)).collect();
-        let header = format!("{},{}\n", COLUMNS.join(","), names.join(","));
+        let names = State::ALL
+            .iter()
+            .map(|it| it.name().replace(' ', "_"))
+            .join(",");
+        let header = format!("{},{names}\n", COLUMNS.join(","));
 
         if manifest.exists() {
             let text = interlock_files::read_to_string(&manifest)?;
@@ -88,14 +92,9 @@ impl Rows {
             return Self::go_on(&path, &rows);
         }
 
-        fs::write(&path, header).with_context(|| format!("cannot write {}", path.display()))?;
+        fs::write(&path, &header).with_context(|| format!("cannot write {}", path.display()))?;
         fs::write(&manifest, serde_json::to_string_pretty(&make)? + "\n")?;
-        let file = OpenOptions::new().append(true).open(&path)?;
-        Ok(Self {
-            file,
-            done: 0,
-            tally: Tally::default(),
-        })
+        Self::go_on(&path, &header)
     }
 
     fn go_on(path: &Path, rows: &str) -> anyhow::Result<Self> {
@@ -122,25 +121,19 @@ impl Rows {
     /// Where it cannot be written.
     pub(super) fn write(&mut self, trial: &Trial, outcome: &Outcome) -> anyhow::Result<()> {
         let trace = &outcome.trace;
-        let tally = &outcome.tally;
-        let counts: Vec<String> = tally.counts().map(|count| count.to_string()).collect();
+
         let row = format!(
             "{},{},{:032x},{},{}\n",
             trial.seed,
             COMMIT,
             trace.digest(),
             trace.steps(),
-            counts.join(",")
+            outcome.tally.counts().join(",")
         );
         self.file
             .write_all(row.as_bytes())
             .context("cannot write a row")
     }
-}
-
-/// The name of a state's column.
-fn column(state: State) -> String {
-    state.name().replace(' ', "_")
 }
 
 #[cfg(test)]

@@ -104,9 +104,9 @@ impl Validate {
             for row in case.rows(&means)? {
                 all_pass &= row.passes() != Some(false);
                 if output.is_json() {
-                    output.json(&line(&row))?;
+                    output.json(&line(case, &row))?;
                 } else {
-                    table.row(cells(&row));
+                    table.row(cells(case, &row));
                 }
             }
             output.flush()?;
@@ -141,7 +141,7 @@ fn read_log(path: &Path) -> anyhow::Result<(LogEvidence, LogEvidence)> {
     ))
 }
 
-fn line(row: &Row) -> Line<'_> {
+fn line(case: Case, row: &Row) -> Line<'_> {
     let (expected, relation, tolerance) = match row.expected {
         Expected::Exactly(value) => (value, "exactly", None),
         Expected::Near { value, within } => (value, "near", Some(within)),
@@ -149,7 +149,7 @@ fn line(row: &Row) -> Line<'_> {
         Expected::Above(limit) => (limit, "above", None),
     };
     Line {
-        case: row.case.name(),
+        case: case.name(),
         what: &row.what,
         expected,
         relation,
@@ -160,7 +160,7 @@ fn line(row: &Row) -> Line<'_> {
     }
 }
 
-fn cells(row: &Row) -> [String; 7] {
+fn cells(case: Case, row: &Row) -> [String; 7] {
     let tolerance = match row.expected {
         Expected::Near { within, .. } => figure(within),
         Expected::Exactly(_) => "exact".to_owned(),
@@ -172,7 +172,7 @@ fn cells(row: &Row) -> [String; 7] {
         None => "skipped: no --log",
     };
     [
-        row.case.name().to_owned(),
+        case.name().to_owned(),
         row.what.clone(),
         row.runs.to_string(),
         row.expected.to_string(),

@@ -13,6 +13,7 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_sandbox::play::Performance;
 use interlock_sim::cascade::scenario::{Follows, Lenders, Setting};
 use interlock_sim::cascade::{Play, Scenario};
+use itertools::Itertools as _;
 
 use self::narration::Narration;
 use self::report::Text;
@@ -124,15 +125,15 @@ impl SimPlay {
         let source = Source::find(&self.scenario)?;
         let mut settings = self.settings.clone();
         let policy = Replacement::find(self.policy.as_deref().unwrap_or(OWN))?;
-        let plain = source.read_under(policy.as_ref(), &settings)?;
-        let wanted = self.nodes.unwrap_or(plain.platforms.count);
+        let mut scenario = source.read_under(policy.as_ref(), &settings)?;
+        let wanted = self.nodes.unwrap_or(scenario.platforms.count);
         if wanted > MAX_NODES {
             return Err(Failure::usage(format!(
                 "expected at most {MAX_NODES} nodes on one machine, the scenario has {wanted} platforms: say how many with --nodes"
             ))
             .into());
         }
-        let mut scenario = plain;
+
         if wanted != scenario.platforms.count {
             let set = |key: &str, value| Setting {
                 key: key.to_owned(),
@@ -161,8 +162,5 @@ fn at_most(numbers: &[(u64, u64)], platforms: u32) -> String {
             (*count).min(u64::from(platforms))
         )
     };
-    format!(
-        "[{}]",
-        numbers.iter().map(entry).collect::<Vec<_>>().join(", ")
-    )
+    format!("[{}]", numbers.iter().map(entry).join(", "))
 }

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use interlock_report::gain::FEW_EVENTS;
-use interlock_sim::cascade::output::Row;
 use interlock_sim::cascade::scenario::Setting;
-use interlock_sim::cascade::{Column, NET, Point, Value, best, points};
+use interlock_sim::cascade::{Column, NET, Point, Summary, best, points};
 use interlock_sim_report::HEADLINE;
 use itertools::Itertools as _;
 use serde::Serialize;
@@ -66,7 +65,12 @@ impl<'a> SweepReport<'a> {
             &files.alone_events,
         ]
         .map(|file| points(&file.rows));
-        let differences = points(&differences(files));
+        // Each run's net with sharing, less that of acting alone.
+        let runs = files.sharing.rows.iter().zip(&files.alone.rows);
+        let over_alone = runs
+            .filter_map(|(it, alone)| Some((&it.settings, it.value(NET)? - alone.value(NET)?)))
+            .into_group_map();
+
         let mut headline = Vec::new();
         if includes(modelled, NET) {
             headline.extend(HEADLINE.into_iter().filter(|it| includes(modelled, it)));
@@ -74,20 +78,26 @@ impl<'a> SweepReport<'a> {
         let contained = weighed.contained.as_str();
         let wrongful = weighed.wrongful.as_str();
         let report = |(index, point): (usize, &Point)| {
-            let figure = |name: &str| FigureReport {
-                alone: estimate(alone.get(index), alone_events.get(index), name),
-                sharing: estimate(Some(point), sharing_events.get(index), name),
-                difference: if name == NET {
-                    estimate(differences.get(index), sharing_events.get(index), name)
-                } else {
-                    None
-                },
+            let net = over_alone
+                .get(&point.settings)
+                .and_then(|it| Summary::of(it));
+            let figure = |name: &str| {
+                let of = |points: &[Point]| points.get(index)?.summary(name).cloned();
+                FigureReport {
+                    alone: estimate(of(&alone), of(&alone_events)),
+                    sharing: estimate(of(&sharing), of(&sharing_events)),
+                    difference: if name == NET {
+                        estimate(net.clone(), of(&sharing_events))
+                    } else {
+                        None
+                    },
+                }
             };
             PointReport {
                 set: point.settings.iter().map(ToString::to_string).collect(),
                 runs: point.runs,
-                contained: mean(point, contained),
-                wrongful: mean(point, wrongful),
+                contained: point.mean(contained),
+                wrongful: point.mean(wrongful),
                 best: None,
                 contained_column: contained,
                 wrongful_column: wrongful,
@@ -184,7 +194,7 @@ impl<'a> SweepReport<'a> {
 
         let highest = |assumed: String| {
             let rivals = self.sharing.iter().filter(|it| assumptions(it) == assumed);
-            let nets = rivals.filter_map(|it| Some((it, mean(it, NET)?)));
+            let nets = rivals.filter_map(|it| Some((it, it.mean(NET)?)));
             let (point, _) = nets.rev().max_by(|one, other| one.1.total_cmp(&other.1))?;
             Some(if assumed.is_empty() {
                 let settings = point.settings.iter().join(" ");
@@ -225,7 +235,7 @@ impl<'a> SweepReport<'a> {
                 let all = self.points.iter().zip(&self.sharing);
                 let chosen = all.filter(|(report, _)| report.best == Some(is_best));
                 chosen
-                    .filter_map(|(_, point)| mean(point, cost))
+                    .filter_map(|(_, point)| point.mean(cost))
                     .reduce(f64::min)
             };
             least(false)
@@ -238,31 +248,12 @@ impl<'a> SweepReport<'a> {
     }
 }
 
-/// Each run's figures with sharing, less those of acting alone.
-fn differences(files: &SweepFiles) -> Vec<Row> {
-    let less = |(sharing, alone): (&Value, &Value)| match sharing.number().zip(alone.number()) {
-        Some((sharing, alone)) => Value::Real(sharing - alone),
-        None => Value::Missing,
-    };
-    let runs = files.sharing.rows.iter().zip(&files.alone.rows);
-    runs.map(|(sharing, alone)| Row {
-        values: sharing.values.iter().zip(&alone.values).map(less).collect(),
-        ..sharing.clone()
-    })
-    .collect()
-}
-
-fn mean(point: &Point, name: &str) -> Option<f64> {
-    Some(point.summary(name)?.mean.value)
-}
-
 #[expect(
     clippy::cast_precision_loss,
     reason = "there are at most a million runs"
 )]
-fn estimate(values: Option<&Point>, events: Option<&Point>, name: &str) -> Option<MeanReport> {
-    let values = values?.summary(name)?;
-    let events = events?.summary(name)?;
+fn estimate(values: Option<Summary>, events: Option<Summary>) -> Option<MeanReport> {
+    let (values, events) = values.zip(events)?;
     let (low, high) = (values.runs > 1)
         .then_some((values.mean.low, values.mean.high))
         .unzip();

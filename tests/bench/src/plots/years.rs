@@ -1,7 +1,7 @@
 //! Quantities over years, each in a chart of its own.
 
-use super::frame::{Frame, Look, XLabel, curve_on};
-use super::{PlotError, sheet_of, short};
+use interlock_sim::plot::frame::{Frame, Look, XLabel, curve_on};
+use interlock_sim::plot::{PlotError, sheet_of, short};
 
 /// The size of one chart in pixels.
 const CHART: (u32, u32) = (460, 380);
@@ -10,7 +10,7 @@ const COLUMNS: usize = 3;
 
 /// One quantity over time.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Series {
+pub(crate) struct Series {
     /// What it is.
     pub name: &'static str,
     /// The unit of its values.
@@ -23,7 +23,7 @@ pub struct Series {
 ///
 /// # Errors
 /// [`PlotError`]: there must be some series.
-pub fn over_years(all: &[Series]) -> Result<String, PlotError> {
+pub(crate) fn over_years(all: &[Series]) -> Result<String, PlotError> {
     if all.is_empty() {
         return Err(PlotError::Nothing(
             "expected at least one series".to_owned(),

@@ -1,11 +1,11 @@
 //! How costs grow, on logarithmic scales.
 
-use super::frame::{Frame, Look, XLabel, above_legend, curve_on, legend};
-use super::{PlotError, sheet};
+use interlock_sim::plot::frame::{Frame, Look, XLabel, above_legend, curve_on, legend};
+use interlock_sim::plot::{PlotError, sheet};
 
 /// What grows, and what something costs then.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Growing {
+pub(crate) struct Growing {
     /// What there is more of.
     pub what: &'static str,
     /// How many there are, and the cost in microseconds; both above 0.
@@ -16,7 +16,7 @@ pub struct Growing {
 ///
 /// # Errors
 /// [`PlotError`]: there must be some cost.
-pub fn growth(curves: &[Growing]) -> Result<String, PlotError> {
+pub(crate) fn growth(curves: &[Growing]) -> Result<String, PlotError> {
     let all: Vec<(f64, f64)> = curves
         .iter()
         .flat_map(|curve| curve.costs.clone())

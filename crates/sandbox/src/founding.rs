@@ -1,7 +1,8 @@
 //! Founds a consortium on this machine, with addresses on loopback, and starts further copies of the program.
 
 use std::fs::DirBuilder;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, TcpListener};
+use std::ops::RangeInclusive;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
@@ -14,39 +15,29 @@ use tokio::process::Command;
 /// Creates `policy.toml`, `pepper.key` and `charter.toml` in `directory`, and a subdirectory with a feed key for
 /// each member. Each member is an id and the terms that follow its key in `charter init --member`, such as
 /// `,quota=5/1h`. Unlike that command, it accepts every valid policy, so that scenarios can show faulty ones.
+/// The members get `ports` on 127.0.0.1, or else free ones.
 ///
 /// # Errors
 /// When a file exists or cannot be written, or the charter is refused.
 pub(crate) fn found(
     directory: &Path,
-    first: FirstCharter,
-    policy: &str,
-    members: &[(&str, String)],
-) -> anyhow::Result<()> {
-    let addresses = free_ports(members.len())?
-        .into_iter()
-        .map(|port| (host(), port).into());
-    found_at(addresses, directory, first, policy, members)
-}
-
-/// As [`found`], with an address for each member.
-///
-/// # Errors
-/// As [`found`].
-pub(crate) fn found_at(
-    addresses: impl Iterator<Item = SocketAddr>,
-    directory: &Path,
+    ports: Option<RangeInclusive<u16>>,
     mut first: FirstCharter,
     policy: &str,
     members: &[(&str, String)],
 ) -> anyhow::Result<()> {
+    let (host, ports) = match ports {
+        Some(ports) => (Ipv4Addr::LOCALHOST, ports.collect()),
+        None => (host(), free_ports(members.len())?),
+    };
+
     let pepper = new_secret()?;
     write_secret(&directory.join("pepper.key"), &pepper)?;
     let policy_file = directory.join("policy.toml");
     std::fs::write(&policy_file, policy)
         .with_context(|| format!("cannot write {}", policy_file.display()))?;
 
-    for ((member, terms), address) in members.iter().zip(addresses) {
+    for ((member, terms), port) in members.iter().zip(ports) {
         let home = directory.join(member);
         DirBuilder::new()
             .mode(0o700)
@@ -56,7 +47,7 @@ pub(crate) fn found_at(
         write_secret(&home.join("feed.key"), &seed)?;
 
         let key = SigningKey::from_seed(*seed).public();
-        let line = format!("{member}={address}={key}{terms}");
+        let line = format!("{member}={host}:{port}={key}{terms}");
         first
             .members
             .push(line.parse().map_err(anyhow::Error::msg)?);

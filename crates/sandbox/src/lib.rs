@@ -6,6 +6,7 @@
 
 mod console;
 mod counter;
+mod drafts;
 mod founding;
 mod nodes;
 mod runtime;

@@ -1,9 +1,13 @@
-//! The nodes of a whole consortium in this process.
+//! The nodes of a whole consortium in this process, and the clocks of nodes that are stepped.
 
 use anyhow::{Context as _, anyhow};
+use futures_util::future::try_join_all;
+use interlock_client::{Client, Error, timestamp};
 use interlock_node::LoadedConfig;
 use interlock_node_server::FirstSignature;
 use interlock_node_transport::connection::Tcp;
+use interlock_record::Time;
+use interlock_wire::v1::{KnownRecord, StepRequest};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
@@ -54,4 +58,18 @@ impl Nodes {
             }
         }
     }
+}
+
+/// Moves the clocks of these nodes to `to`, once each has the record that was written `last`.
+pub(crate) async fn step(
+    nodes: impl IntoIterator<Item = &Client>,
+    to: Time,
+    last: Option<KnownRecord>,
+) -> Result<(), Error> {
+    let request = StepRequest {
+        to: Some(timestamp(to)),
+        after: last.into_iter().collect(),
+    };
+    try_join_all(nodes.into_iter().map(|node| node.call(&request))).await?;
+    Ok(())
 }

@@ -59,7 +59,7 @@ impl Consortium {
             counter: Some(LocalCounter::create_key(directory.path(), start)?),
             ..FirstCharter::named("demo")
         };
-        found(directory.path(), first, POLICY, &members)?;
+        found(directory.path(), None, first, POLICY, &members)?;
         Ok(Self { directory })
     }
 
@@ -81,14 +81,14 @@ impl Consortium {
     /// stops them. Returns `None` if `stop` completes first.
     pub(super) async fn run<T>(
         &self,
-        settings: &PerLender,
+        settings: &str,
         stop: impl Future<Output = ()>,
         work: impl AsyncFnOnce(&Members) -> anyhow::Result<T>,
     ) -> anyhow::Result<Option<T>> {
-        let members = LENDERS.into_iter().zip(settings);
-        let materials =
-            members.map(|(member, settings)| Ok((member, self.materials(member, settings)?)));
-        let mut nodes = Nodes::start(materials.collect::<anyhow::Result<_>>()?);
+        let materials = LENDERS
+            .into_iter()
+            .map(|member| anyhow::Ok((member, self.materials(member, settings)?)));
+        let mut nodes = Nodes::start(materials.collect::<Result<_, _>>()?);
         let ended = tokio::select! {
             biased;
             () = stop => Ok(None),

@@ -39,7 +39,6 @@ pub fn tell(
         let terms: PerLender = std::array::from_fn(|_| ",quota=none".to_owned());
         let consortium = Consortium::found(&terms, now())?;
         let counter = consortium.start_counter(Clock::system()).await?;
-        let settings: PerLender = std::array::from_fn(|_| counter.settings.clone());
 
         let tell = async |members: &Members| {
             Story::begin(members, language, &mut *print)
@@ -52,7 +51,7 @@ pub fn tell(
             }
             Ok(())
         };
-        let told = consortium.run(&settings, stop, tell).await?;
+        let told = consortium.run(&counter.settings, stop, tell).await?;
         Ok(told.map_or(Exit::Interrupted, |()| Exit::Done))
     })
 }

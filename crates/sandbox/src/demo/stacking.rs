@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use interlock_admin::clock::now;
-use interlock_client::{Borrower, Client, identifier, timestamp};
+use interlock_client::{Client, identifier};
 use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdType, Measure, Span, Time};
 use interlock_wire::v1::{self, LoanResult, LoanStatus};
@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 use super::Print;
 use super::consortium::{LENDERS, Members, REFERENCE};
 use super::story::{INDENT, event_column, measure_column};
+use crate::drafts;
 use interlock_client::term::wire;
 
 /// A valid identity number that nobody can have: there is no region 999999.
@@ -75,19 +76,7 @@ fn customer() -> v1::Subject {
 }
 
 async fn report(lender: &Client, granted_at: Time, status: LoanStatus) -> anyhow::Result<()> {
-    let loan = v1::LoanReport {
-        loan: LOAN.to_owned(),
-        borrower: Some(Borrower::from(customer()).into()),
-        as_of: Some(timestamp(now())),
-        status: status.into(),
-        record_activity: true,
-        granted_at: Some(timestamp(granted_at)),
-        ..Default::default()
-    };
-    let request = v1::ReportLoansRequest {
-        loans: vec![loan],
-        ..Default::default()
-    };
+    let request = drafts::loans(vec![drafts::loan(LOAN, customer(), status, granted_at)]);
     for outcome in lender.call(&request).await?.outcomes {
         ensure!(
             outcome.result() == LoanResult::Applied,

@@ -9,13 +9,13 @@ use interlock_i18n::{Language, Message, msg};
 use interlock_record::{IdType, Measure, Reason, StatementId, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::v1::{self, DecisionChange};
-use prost_types::Timestamp;
 use tokio::time::{Instant, timeout};
 use tonic::Streaming;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::Print;
 use super::consortium::{LENDERS, Members, REFERENCE};
+use crate::drafts;
 use interlock_client::term::wire;
 
 /// A valid identity number that nobody can have: there is no region 999999.
@@ -100,10 +100,8 @@ impl<'a> Story<'a> {
         let in_force = self
             .all_decide(DecisionChange::Effective, Measure::Lock)
             .await?;
-        let spread = in_force.iter().max().zip(in_force.iter().min());
-        let ms = spread.map_or_else(String::new, |(last, first)| {
-            milliseconds(last.since(*first).micros())
-        });
+        let first = in_force.iter().min();
+        let ms = first.map_or_default(|first| latest_after(&in_force, *first));
         self.event(
             began,
             &msg!(demo_overdue),
@@ -137,13 +135,8 @@ impl<'a> Story<'a> {
         confidence: u32,
     ) -> anyhow::Result<(Vec<u8>, Time)> {
         let flag = v1::FlagDraft {
-            subject: Some(person()),
-            reason: reason.into(),
-            severity: severity.into(),
             confidence,
-            applied_measure: Some(wire(Measure::Lock)),
-            notice_ref: REFERENCE.to_owned(),
-            ..Default::default()
+            ..drafts::flag(person(), reason, severity, REFERENCE)
         };
         let request = v1::RaiseFlagsRequest {
             flags: vec![flag],
@@ -176,7 +169,7 @@ impl<'a> Story<'a> {
                         continue;
                     };
                     if event.change() == change && event.to == wire(to) {
-                        return instant(event.recorded_at);
+                        return time(event.recorded_at).context(NO_TIME);
                     }
                 }
                 bail!("its node has ended")
@@ -244,13 +237,6 @@ fn padded(text: &str, width: usize) -> String {
 /// Milliseconds from `at` to the latest of `times`.
 fn latest_after(times: &[Time], at: Time) -> String {
     let latest = times.iter().max().copied().unwrap_or(at);
-    milliseconds(latest.since(at).micros())
-}
-
-fn milliseconds(micros: i64) -> String {
+    let micros = latest.since(at).micros();
     format!("{}.{}", micros / 1_000, micros % 1_000 / 100)
-}
-
-fn instant(at: Option<Timestamp>) -> anyhow::Result<Time> {
-    time(at).context(NO_TIME)
 }

@@ -3,12 +3,13 @@
 //! Every loan is current and old, so that it changes no outcome that the sandbox promises.
 
 use interlock_admin::clock::now;
-use interlock_client::{Borrower, identifier};
+use interlock_client::identifier;
 use interlock_record::{IdType, Span};
-use interlock_wire::{timestamp, v1};
+use interlock_wire::v1;
 
 use super::home::{Home, OWN_MEMBER};
 use super::nodes::connect;
+use crate::drafts;
 
 /// Older than any activity rule of the policy counts.
 const LOAN_AGE: Span = Span::from_days(200);
@@ -30,20 +31,20 @@ const LOANS: [(IdType, &str, &str); 8] = [
 /// # Errors
 /// When the developer's node does not accept the call.
 pub(super) async fn report(home: &Home, backend_token: &str) -> anyhow::Result<()> {
-    let report = |((id_type, value, balance), number): ((_, &str, &str), u32)| v1::LoanReport {
-        loan: format!("BOOK-{number}"),
-        borrower: Some(Borrower::from(identifier(id_type, value)).into()),
-        as_of: Some(timestamp(now())),
-        status: v1::LoanStatus::Current.into(),
-        balance: balance.to_owned(),
-        record_activity: true,
-        granted_at: Some(timestamp(now().minus(LOAN_AGE))),
-        ..Default::default()
+    let report = |((id_type, value, balance), number): ((_, &str, &str), u32)| {
+        let borrower = identifier(id_type, value);
+        let granted_at = now().minus(LOAN_AGE);
+        v1::LoanReport {
+            balance: balance.to_owned(),
+            ..drafts::loan(
+                &format!("BOOK-{number}"),
+                borrower,
+                v1::LoanStatus::Current,
+                granted_at,
+            )
+        }
     };
-    let request = v1::ReportLoansRequest {
-        loans: LOANS.into_iter().zip(1..).map(report).collect(),
-        ..Default::default()
-    };
+    let request = drafts::loans(LOANS.into_iter().zip(1..).map(report).collect());
     let backend = connect(home, OWN_MEMBER).await?.with_token(backend_token)?;
     backend.call(&request).await?;
     Ok(())

@@ -6,9 +6,8 @@
 use std::time::Duration;
 
 use interlock_admin::clock::now;
-use interlock_client::{Borrower, identifier};
+use interlock_client::identifier;
 use interlock_record::{IdType, Span};
-use interlock_wire::timestamp;
 use interlock_wire::v1::{self, LoanStatus, Measure, Reason, Severity, Subject};
 use tokio::time::sleep;
 
@@ -16,6 +15,7 @@ use super::flags::warn;
 use super::home::OWN_MEMBER;
 use super::identifiers::Cause;
 use super::lenders::{Lenders, REFERENCE};
+use crate::drafts;
 
 /// The simulated lender that has the other loan.
 const LENDER: usize = 0;
@@ -66,15 +66,13 @@ impl Lenders {
             ..Default::default()
         };
         let flags = self.nodes[LENDER].call(&request).await?.flags;
-        let mut report = v1::LoanReport {
-            loan: "L-defaulter".to_owned(),
-            borrower: Some(Borrower::from(borrower.clone()).into()),
-            as_of: Some(timestamp(now())),
-            status: LoanStatus::Current.into(),
-            record_activity: true,
-            granted_at: Some(timestamp(now().minus(LOAN_AGE))),
-            ..Default::default()
-        };
+        let granted_at = now().minus(LOAN_AGE);
+        let mut report = drafts::loan(
+            "L-defaulter",
+            borrower.clone(),
+            LoanStatus::Current,
+            granted_at,
+        );
         if flags.iter().any(is_own_default) {
             report.set_status(LoanStatus::Overdue);
             report.set_applied_measure(Measure::Lock);
@@ -83,11 +81,7 @@ impl Lenders {
         }
         let status = report.status();
         if reported != Some(status) {
-            let request = v1::ReportLoansRequest {
-                loans: vec![report],
-                ..Default::default()
-            };
-            self.write(LENDER, &request).await?;
+            self.write(LENDER, &drafts::loans(vec![report])).await?;
         }
         Ok(status)
     }

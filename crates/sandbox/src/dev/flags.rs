@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use interlock_client::view::ErrorReason;
 use interlock_client::{Error, identifier, random_key};
-use interlock_wire::v1::{self, Measure, WithdrawCause};
+use interlock_wire::v1::{self, WithdrawCause};
 use tokio::time::sleep;
 
 use super::home::{LENDERS, OWN_MEMBER};
 use super::identifiers::{ALTERNATING, Cause, Identifiers, StandingFlag};
 use super::lenders::{Lenders, REFERENCE};
+use crate::drafts;
 
 /// How long a lock that comes and goes is in force.
 const LOCKED: Duration = Duration::from_secs(10);
@@ -30,7 +31,9 @@ impl Lenders {
     pub(super) async fn raise_flags(&self) -> anyhow::Result<Vec<Vec<u8>>> {
         let raise = async |lender: usize| {
             let flags = self.identifiers.iter().flat_map(|row| match row.cause {
-                Cause::Flags(flags) | Cause::Alternating(flags) => drafts(row, lender, flags),
+                Cause::Flags(_, flags) | Cause::Alternating(_, flags) => {
+                    drafts_of(row, lender, flags)
+                }
                 _ => Vec::new(),
             });
             match self
@@ -65,8 +68,8 @@ impl Lenders {
         let rows = self
             .identifiers
             .iter()
-            .filter(|row| matches!(row.cause, Cause::Alternating(_)));
-        let flags = rows.flat_map(|row| drafts(row, ALTERNATING.lender, &[ALTERNATING]));
+            .filter(|row| matches!(row.cause, Cause::Alternating(..)));
+        let flags = rows.flat_map(|row| drafts_of(row, ALTERNATING.lender, &[ALTERNATING]));
         self.raise(ALTERNATING.lender, flags.collect(), random_key()?)
             .await
     }
@@ -152,19 +155,13 @@ pub(super) fn warn<T>(what: &str, done: anyhow::Result<T>) -> Option<T> {
 }
 
 /// A lender's flags on all identifiers of an outcome.
-fn drafts(row: &Identifiers, lender: usize, flags: &[StandingFlag]) -> Vec<v1::FlagDraft> {
+fn drafts_of(row: &Identifiers, lender: usize, flags: &[StandingFlag]) -> Vec<v1::FlagDraft> {
     let flags = flags.iter().filter(|flag| flag.lender == lender);
-    let on = |flag: &StandingFlag| {
-        let reason = flag.reason.into();
-        let severity = flag.severity.into();
-        row.each().map(move |(id_type, text)| v1::FlagDraft {
-            subject: Some(identifier(id_type, text)),
-            reason,
-            severity,
-            confidence: 100,
-            applied_measure: Some(Measure::Lock.into()),
-            notice_ref: REFERENCE.to_owned(),
-            ..Default::default()
+    let on = |&StandingFlag {
+                  reason, severity, ..
+              }: &StandingFlag| {
+        row.each().map(move |(id_type, text)| {
+            drafts::flag(identifier(id_type, text), reason, severity, REFERENCE)
         })
     };
     flags.flat_map(on).collect()

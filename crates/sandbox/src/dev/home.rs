@@ -212,7 +212,7 @@ impl Home {
             max_clock_skew: Some(MAX_CLOCK_SKEW),
             ..FirstCharter::named("sandbox")
         };
-        found(&self.directory, first, samples::CAUTIOUS, &members)?;
+        found(&self.directory, None, first, samples::CAUTIOUS, &members)?;
         std::fs::write(self.path("placeholders.txt"), placeholders(self.country))?;
 
         let configure = |member, settings: &str| {

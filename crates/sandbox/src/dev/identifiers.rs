@@ -19,9 +19,7 @@ pub struct Identifiers {
     pub passport: Option<&'static str>,
     /// What happens, for people.
     pub outcome: &'static str,
-    /// The measure of the first look-up.
-    #[serde(skip)]
-    pub(super) measure: Measure,
+
     #[serde(skip)]
     pub(super) cause: Cause,
 }
@@ -29,10 +27,10 @@ pub struct Identifiers {
 /// What brings an outcome.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cause {
-    /// These flags of simulated lenders.
-    Flags(&'static [StandingFlag]),
+    /// These flags of simulated lenders, and the measure that they trigger.
+    Flags(Measure, &'static [StandingFlag]),
     /// These, and one that a simulated lender withdraws and raises again.
-    Alternating(&'static [StandingFlag]),
+    Alternating(Measure, &'static [StandingFlag]),
     /// So many simulated lenders have been asked for credit, or have given it.
     Activities(ActivityKind, usize),
     /// So many other people have applied with the device and the phone, and some have defaulted.
@@ -77,11 +75,13 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000001",
         passport: Some("UTO 100000001"),
         outcome: "LOCK",
-        measure: Measure::Lock,
-        cause: Cause::Flags(&[
-            flag(0, Reason::Overdue, Severity::Critical),
-            flag(1, Reason::FraudSuspected, Severity::High),
-        ]),
+        cause: Cause::Flags(
+            Measure::Lock,
+            &[
+                flag(0, Reason::Overdue, Severity::Critical),
+                flag(1, Reason::FraudSuspected, Severity::High),
+            ],
+        ),
     },
     Identifiers {
         device: "dev-review",
@@ -89,8 +89,7 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000002",
         passport: Some("UTO 100000002"),
         outcome: "REVIEW; LOCK if you report a default",
-        measure: Measure::Review,
-        cause: Cause::Flags(&[flag(0, Reason::Overdue, Severity::High)]),
+        cause: Cause::Flags(Measure::Review, &[flag(0, Reason::Overdue, Severity::High)]),
     },
     Identifiers {
         device: "dev-opens",
@@ -98,8 +97,10 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000003",
         passport: Some("UTO 100000003"),
         outcome: "LOCK, after 10 s REVIEW, and so on",
-        measure: Measure::Lock,
-        cause: Cause::Alternating(&[flag(0, Reason::FraudSuspected, Severity::High)]),
+        cause: Cause::Alternating(
+            Measure::Lock,
+            &[flag(0, Reason::FraudSuspected, Severity::High)],
+        ),
     },
     Identifiers {
         device: "dev-reduced",
@@ -107,11 +108,13 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000004",
         passport: Some("UTO 100000004"),
         outcome: "REDUCE_LIMIT",
-        measure: Measure::ReduceLimit,
-        cause: Cause::Flags(&[
-            flag(0, Reason::Overdue, Severity::High),
-            flag(1, Reason::FraudSuspected, Severity::Medium),
-        ]),
+        cause: Cause::Flags(
+            Measure::ReduceLimit,
+            &[
+                flag(0, Reason::Overdue, Severity::High),
+                flag(1, Reason::FraudSuspected, Severity::Medium),
+            ],
+        ),
     },
     Identifiers {
         device: "dev-nobody",
@@ -119,7 +122,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000005",
         passport: Some("UTO 100000005"),
         outcome: "NONE: a placeholder, nobody",
-        measure: Measure::None,
         cause: Cause::Placeholder,
     },
     Identifiers {
@@ -128,7 +130,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000006",
         passport: Some("UTO 100000006"),
         outcome: "an error: UNAVAILABLE",
-        measure: Measure::None,
         cause: Cause::Unavailable,
     },
     Identifiers {
@@ -137,7 +138,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000007",
         passport: Some("UTO 100000007"),
         outcome: "NONE, after 5 s",
-        measure: Measure::None,
         cause: Cause::Slow,
     },
     Identifiers {
@@ -146,7 +146,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000008",
         passport: Some("UTO 100000008"),
         outcome: "NONE; REVIEW if it applies",
-        measure: Measure::None,
         cause: Cause::Activities(ActivityKind::Applied, 4),
     },
     Identifiers {
@@ -155,7 +154,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000009",
         passport: Some("UTO 100000009"),
         outcome: "NONE; REVIEW if it applies",
-        measure: Measure::None,
         cause: Cause::Activities(ActivityKind::Granted, 3),
     },
     Identifiers {
@@ -164,7 +162,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000010",
         passport: Some("UTO 100000010"),
         outcome: "NONE; REVIEW if it applies",
-        measure: Measure::None,
         cause: Cause::Shared {
             people: 29,
             defaulted: 8,
@@ -176,7 +173,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000011",
         passport: Some("UTO 100000011"),
         outcome: "NONE, even if it applies",
-        measure: Measure::None,
         cause: Cause::Shared {
             people: 3,
             defaulted: 0,
@@ -188,7 +184,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000012",
         passport: Some("UTO 100000012"),
         outcome: "NONE; a check finds no counter",
-        measure: Measure::None,
         cause: Cause::Uncounted,
     },
     Identifiers {
@@ -197,7 +192,6 @@ const IDENTIFIERS: [Identifiers; 13] = [
         phone: "+99900000013",
         passport: None,
         outcome: "NONE; LOCK if you report a default",
-        measure: Measure::None,
         cause: Cause::SecondDefault,
     },
 ];

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_client::{Client, Rpc, identifier};
-use interlock_record::IdType;
+use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
 use tokio::time::{Instant, sleep};
 
@@ -98,18 +98,16 @@ impl Lenders {
 
     async fn wait_at(&self, client: &Client) -> anyhow::Result<()> {
         let give_up = Instant::now() + START_LIMIT;
-        let is_brought = |row: &&Identifiers| {
-            matches!(
-                row.cause,
-                Cause::Flags(_) | Cause::Alternating(_) | Cause::Activities(..)
-            )
-        };
-        let brought: Vec<&Identifiers> = self.identifiers.iter().filter(is_brought).collect();
+        let expected = self.identifiers.iter().filter_map(|row| match row.cause {
+            Cause::Flags(measure, _) | Cause::Alternating(measure, _) => Some((row, measure)),
+            Cause::Activities(..) => Some((row, Measure::None)),
+            _ => None,
+        });
 
         // The policy limits devices and phones to REVIEW.
-        let subjects = brought
-            .iter()
-            .map(|row| identifier(IdType::IdNumber, row.id_number))
+        let subjects = expected
+            .clone()
+            .map(|(row, _)| identifier(IdType::IdNumber, row.id_number))
             .collect();
         let request = v1::LookupRequest {
             subjects,
@@ -120,8 +118,9 @@ impl Lenders {
 
         loop {
             let found = client.lookup(request.clone()).await?.decisions;
-            let mut both = found.iter().zip(&brought);
-            let Some((_, late)) = both.find(|(decision, row)| decision.apply != row.measure) else {
+            let mut both = found.iter().zip(expected.clone());
+            let Some((_, (late, _))) = both.find(|(found, (_, measure))| found.apply != *measure)
+            else {
                 return Ok(());
             };
             anyhow::ensure!(

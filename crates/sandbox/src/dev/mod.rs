@@ -76,14 +76,14 @@ async fn simulate(home: &Home, announce: &mut Announce<'_>) -> anyhow::Error {
             None
         };
         let console = console::bind(&home.url(), None).await?;
-        let tokens = Tokens::of(home).await?;
+        let tokens = Tokens::of(home, &console).await?;
         // Later the developer may have changed them.
         if home.is_new {
             lenders.wait_for_measures(home).await?;
             book::report(home, &tokens.backend).await?;
         }
         lenders::wait_until_ready(home).await?;
-        announce(&Report::new(home, &lenders, tokens, &console))?;
+        announce(&Report::new(home, &lenders, tokens))?;
         anyhow::Ok((lenders, alternating, console))
     };
     match begin.await {

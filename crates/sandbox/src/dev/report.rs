@@ -1,6 +1,5 @@
 //! What is printed once the sandbox is ready.
 
-use interlock_console::Console;
 use serde::Serialize;
 
 use super::home::{Home, OWN_MEMBER};
@@ -46,21 +45,12 @@ pub struct Person {
 }
 
 impl Report {
-    pub(super) fn new(home: &Home, lenders: &Lenders, tokens: Tokens, console: &Console) -> Self {
-        let people: Vec<_> = tokens
-            .people
-            .into_iter()
-            .map(|(name, token)| Person {
-                name,
-                console: console.sign_in_link(&token),
-                token,
-            })
-            .collect();
+    pub(super) fn new(home: &Home, lenders: &Lenders, tokens: Tokens) -> Self {
         Self {
             address: home.url(),
-            console: people[0].console.clone(),
+            console: tokens.people[0].console.clone(),
             token: tokens.backend,
-            people,
+            people: tokens.people,
             socket: home.address(OWN_MEMBER),
             identifiers: lenders.identifiers.clone(),
             time_zone: home.time_zone.clone(),

@@ -1,12 +1,13 @@
 //! The other people who have used the devices and phones of the sandbox's ring and family.
 
 use interlock_admin::clock::now;
-use interlock_client::{Borrower, identifier};
+use interlock_client::identifier;
 use interlock_record::IdType;
-use interlock_wire::{timestamp, v1};
+use interlock_wire::v1;
 
 use super::identifiers::Cause;
 use super::lenders::{Lenders, REFERENCE};
+use crate::drafts;
 
 impl Lenders {
     /// Has them apply at the simulated lenders in turn, and reports their defaults.
@@ -48,20 +49,16 @@ impl Lenders {
 }
 
 fn write_off(number: usize, document: v1::Subject) -> v1::ReportLoansRequest {
-    let at = Some(timestamp(now()));
-    let report = v1::LoanReport {
-        loan: format!("L-{number}"),
-        borrower: Some(Borrower::from(document).into()),
-        as_of: at,
-        granted_at: at,
-        status: v1::LoanStatus::WrittenOff.into(),
+    let loan = drafts::loan(
+        &format!("L-{number}"),
+        document,
+        v1::LoanStatus::WrittenOff,
+        now(),
+    );
+    drafts::loans(vec![v1::LoanReport {
+        as_of: loan.granted_at,
         applied_measure: Some(v1::Measure::Lock.into()),
         notice_ref: REFERENCE.to_owned(),
-        record_activity: true,
-        ..Default::default()
-    };
-    v1::ReportLoansRequest {
-        loans: vec![report],
-        ..Default::default()
-    }
+        ..loan
+    }])
 }

@@ -3,10 +3,12 @@
 use std::io::Write as _;
 
 use interlock_admin::secret::create_private_file;
+use interlock_console::Console;
 use interlock_wire::v1::{self, Role};
 
 use super::home::{Home, OWN_MEMBER};
 use super::nodes::connect;
+use super::report::Person;
 
 /// Two people, so that one can approve the other's changes.
 const PEOPLE: [&str; 2] = ["li.na", "wang.fang"];
@@ -15,8 +17,7 @@ const BACKEND_ROLES: &[Role] = &[Role::Lookup, Role::Apply, Role::Flag, Role::Wa
 /// The tokens of the developer's node.
 pub(super) struct Tokens {
     pub backend: String,
-    /// Each person's name and token.
-    pub people: Vec<(&'static str, String)>,
+    pub people: Vec<Person>,
 }
 
 impl Tokens {
@@ -24,7 +25,7 @@ impl Tokens {
     ///
     /// # Errors
     /// When the node refuses a token, or its file cannot be used.
-    pub(super) async fn of(home: &Home) -> anyhow::Result<Self> {
+    pub(super) async fn of(home: &Home, console: &Console) -> anyhow::Result<Self> {
         let all_roles: Vec<Role> = (1..)
             .map_while(|number| Role::try_from(number).ok())
             .collect();
@@ -45,10 +46,12 @@ impl Tokens {
                 person: name.to_owned(),
                 ..request(name, &all_roles)
             };
-            people.push((
+            let token = read_or_create(home, &format!("{name}.token"), &person).await?;
+            people.push(Person {
                 name,
-                read_or_create(home, &format!("{name}.token"), &person).await?,
-            ));
+                console: console.sign_in_link(&token),
+                token,
+            });
         }
         Ok(Self { backend, people })
     }

@@ -1,6 +1,5 @@
 //! The consortium of a play: keys, pepper, charter and a configuration for each node.
 
-use std::net::Ipv4Addr;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
@@ -63,12 +62,7 @@ pub(super) fn found(
     }
 
     let policy = without_activity(scenario.policy_text())?;
-    match ports.map(|ports| ports.map(|port| (Ipv4Addr::LOCALHOST, port).into())) {
-        Some(addresses) => {
-            founding::found_at(addresses, directory, first, &policy, &entries)?;
-        }
-        None => founding::found(directory, first, &policy, &entries)?,
-    }
+    founding::found(directory, ports, first, &policy, &entries)?;
     if governed {
         governors.follow_up(scenario, &directory.join("charter.toml"))?;
     }

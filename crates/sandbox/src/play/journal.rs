@@ -50,7 +50,7 @@ pub(super) async fn begin(node: &Client, say: Say) -> Result<String, Failure> {
 ///
 /// # Errors
 /// [`Failure`] when the node refuses or is gone, or tells what is not understood.
-pub(super) async fn read(node: Client, cursor: String, say: Say) -> Result<Journal, Failure> {
+pub(super) async fn read(node: &Client, cursor: String, say: Say) -> Result<Journal, Failure> {
     let request = decisions_from(Start::After(cursor), WatchDecisionsRequest::default());
     let mut follower = node.follow(request).await?;
     let mut journal = Journal::new();

@@ -89,14 +89,7 @@ impl Performance<'_> {
         stage.step(play.end).await?;
 
         let journals = nodes.journals(self.say).await?;
-        let said = stage.said();
-        Ok(Report::new(
-            self.scenario,
-            self.seed,
-            play,
-            &said,
-            &journals,
-        ))
+        Ok(Report::new(self, &stage.said, &journals))
     }
 }
 

@@ -5,11 +5,11 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::Context as _;
+use futures_util::future::try_join_all;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::Say;
 use interlock_client::{Client, Error, NodeAddress, Options};
 use tokio::process::Child;
-use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::founding::Member;
@@ -95,17 +95,12 @@ impl Nodes {
     /// # Errors
     /// [`Failure`] when a node is gone.
     pub(super) async fn journals(&self, say: Say) -> Result<Vec<Journal>, Failure> {
-        let mut reads = JoinSet::new();
-        for (platform, running) in self.0.iter().enumerate() {
-            let node = running.node.clone();
-            let cursor = running.cursor.clone();
-            reads
-                .spawn(async move { Ok::<_, Failure>((platform, read(node, cursor, say).await?)) });
-        }
-        let all: Result<Vec<_>, Failure> = reads.join_all().await.into_iter().collect();
-        let mut all = all?;
-        all.sort_by_key(|(platform, _)| *platform);
-        Ok(all.into_iter().map(|(_, journal)| journal).collect())
+        try_join_all(
+            self.0
+                .iter()
+                .map(|it| read(&it.node, it.cursor.clone(), say)),
+        )
+        .await
     }
 }
 
@@ -150,12 +145,7 @@ fn still(member: &Member, process: &mut Child, give_up: Instant, why: &str) -> R
 fn ended(member: &Member, process: &mut Child) -> Option<Failure> {
     let status = process.try_wait().ok()??;
     let log = std::fs::read_to_string(member.home.join("node.log")).unwrap_or_default();
-    let last = log
-        .trim_end()
-        .lines()
-        .next_back()
-        .unwrap_or_default()
-        .to_owned();
+    let last = log.trim_end().lines().next_back().unwrap_or_default();
     let message = format!("the node of {} ended ({status}): {last}", member.name);
     Some(Failure::new(Exit::Failed, message))
 }

@@ -1,9 +1,10 @@
 //! What came of a play: where the nodes differ from the run in virtual time, if they do.
 
 use interlock_admin::wording::counted;
-use interlock_sim::cascade::{Change, Decided, Play, Scenario, tag};
+use interlock_sim::cascade::{Change, Decided, tag};
 use serde::Serialize;
 
+use super::Performance;
 use super::journal::{Account, Journal, Step};
 use super::stage::Published;
 
@@ -53,12 +54,16 @@ pub struct Difference {
 impl Report {
     /// Holds the nodes' journals against what is decided in virtual time.
     pub(super) fn new(
-        scenario: &Scenario,
-        seed: u64,
-        play: &Play,
+        performance: &Performance<'_>,
         said: &Published,
         journals: &[Journal],
     ) -> Self {
+        let Performance {
+            scenario,
+            play,
+            seed,
+            ..
+        } = *performance;
         let mut differences = Vec::new();
         let nothing = Account::default();
         for (platform, journal) in (0u32..).zip(journals) {

@@ -11,20 +11,17 @@ use interlock_record::{Measure, Statement, StatementId, SubjectTag, Time, hex};
 use interlock_sim::cascade::{Answer, Line, Scenario, tag};
 use interlock_wire::timestamp;
 use interlock_wire::v1::subject::By;
-use interlock_wire::v1::{self, KnownRecord, PublishResponse, StepRequest};
-use tokio::task::JoinSet;
+use interlock_wire::v1::{self, KnownRecord, PublishResponse};
 use tonic::Status;
 
 use super::nodes::Nodes;
+use crate::nodes::step;
 
 /// Every node signs in its member's first feed.
 const FEED: u32 = 1;
 /// The purpose, consent and notice of everything in a play.
 const REFERENCE: &str = "simulation";
-/// The stable reason for which a node does not say what would mean nothing: a second objection, an answer to
-/// none.
-const NO_SUCH_DISPUTE: ErrorReason = ErrorReason::NoSuchDispute;
-/// Those for which it takes no answer: what was to be answered does not wait there.
+/// The reasons for which a node takes no answer: what was to be answered does not wait there.
 const NOTHING_WAITS: [ErrorReason; 2] = [ErrorReason::NotProposed, ErrorReason::AnotherProposal];
 
 /// What was said, by the ids of the plan.
@@ -49,7 +46,7 @@ struct Spoken {
 pub(super) struct Stage<'a> {
     scenario: &'a Scenario,
     nodes: &'a Nodes,
-    said: Published,
+    pub said: Published,
     /// What was said last: all must know it before time goes on.
     last: Option<KnownRecord>,
 }
@@ -77,31 +74,12 @@ impl<'a> Stage<'a> {
         }
     }
 
-    /// What was said.
-    pub(super) fn said(self) -> Published {
-        self.said
-    }
-
     /// Moves the clocks of all nodes on, once each knows what was said last.
     ///
     /// # Errors
     /// [`Failure`] when a node is gone, or does not get what was said.
     pub(super) async fn step(&mut self, to: Time) -> Result<(), Failure> {
-        let after = self.last.take().into_iter().collect();
-        let request = StepRequest {
-            to: Some(timestamp(to)),
-            after,
-        };
-        let mut steps = JoinSet::new();
-        for node in self.nodes.all() {
-            let node = node.clone();
-            let request = request.clone();
-            steps.spawn(async move { node.call(&request).await });
-        }
-        while let Some(stepped) = steps.join_next().await {
-            stepped.map_err(|error| Failure::new(Exit::Failed, error.to_string()))??;
-        }
-        Ok(())
+        Ok(step(self.nodes.all(), to, self.last.take()).await?)
     }
 
     /// The measure that each node answers for a borrower now.
@@ -139,8 +117,7 @@ impl<'a> Stage<'a> {
                 self.said.unasked.push(*answer);
                 Ok(())
             }
-            Err(error) => Err(error.into()),
-            Ok(()) => Ok(()),
+            answered => Ok(answered?),
         }
     }
 
@@ -153,7 +130,8 @@ impl<'a> Stage<'a> {
         let node = self.nodes.of(line.platform);
         let published = match publish(node, line, &self.said).await {
             Ok(published) => published,
-            Err(error) if error.reason() == Some(&NO_SUCH_DISPUTE) => {
+            // A node does not say what would mean nothing: a second dispute, or an answer to none.
+            Err(error) if error.reason() == Some(&ErrorReason::NoSuchDispute) => {
                 self.said.idle += 1;
                 return Ok(());
             }

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use interlock_admin::exit::Failure;
 use interlock_admin::wording::{Say, counted};
 use interlock_client::{Client, random_key};
@@ -86,23 +87,30 @@ impl Replay {
             anyhow::Error::from(failure).context(sent)
         })?;
         let locks: Vec<_> = observers.iter().map(Observer::locks).collect();
+        let sending_ms = u64::try_from(sending.as_millis()).unwrap_or(u64::MAX);
         Ok(Report {
+            nodes: observers.len(),
             issuers,
             events: count,
+            sent,
             subjects: subjects.len(),
-            ..Report::new(sent, sending, &locks, outcome)
+            subjects_at: outcome.subjects_at.into_iter().rev().collect(),
+            sending_ms,
+            flags_per_second: sent.flags.saturating_mul(1_000) / sending_ms.max(1),
+            locks: LockReport::of(&locks),
+            alike: outcome.differing == 0,
+            differing: outcome.differing,
+            differences: outcome.differences,
         })
     }
 
     /// Begins to watch every node.
     async fn observe(&self) -> Result<Vec<Observer>, Failure> {
         let nodes: BTreeMap<_, _> = self.nodes.values().map(|it| (it.address(), it)).collect();
-        let mut starts = JoinSet::new();
-        for node in nodes.into_values() {
-            starts.spawn(Observer::start(node.clone(), self.say));
-        }
-        let observers: Result<Vec<_>, Failure> = starts.join_all().await.into_iter().collect();
-        let mut observers = observers?;
+        let starts = nodes
+            .into_values()
+            .map(|node| Observer::start(node.clone(), self.say));
+        let mut observers = try_join_all(starts).await?;
         observers.sort_by(|one, other| one.member.cmp(&other.member));
 
         if let Some(pair) = observers

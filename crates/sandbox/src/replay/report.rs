@@ -1,13 +1,11 @@
 //! What came of a replay. Its fields are the keys of the JSON.
 
-use std::time::Duration;
-
 use interlock_record::Measure;
+use itertools::Itertools as _;
 use serde::Serialize;
 
-use super::observer::{LockKey, Locks};
+use super::observer::Locks;
 use super::player::Sent;
-use super::settle::Outcome;
 
 /// What came of a replay.
 #[derive(Debug, Default, Serialize)]
@@ -63,52 +61,26 @@ pub struct Quantiles {
     pub max: u64,
 }
 
-impl Report {
-    pub(super) fn new(sent: Sent, sending: Duration, locks: &[Locks], outcome: Outcome) -> Self {
-        let sending_ms = u64::try_from(sending.as_millis()).unwrap_or(u64::MAX);
-        Self {
-            nodes: locks.len(),
-            issuers: 0,
-            events: 0,
-            sent,
-            subjects: 0,
-            subjects_at: outcome.subjects_at.into_iter().rev().collect(),
-            sending_ms,
-            flags_per_second: sent.flags.saturating_mul(1_000) / sending_ms.max(1),
-            locks: LockReport::of(locks),
-            alike: outcome.differing == 0,
-            differing: outcome.differing,
-            differences: outcome.differences,
-        }
-    }
-}
-
 impl LockReport {
     /// Compares the locks of all nodes.
-    fn of(nodes: &[Locks]) -> Self {
+    pub(super) fn of(nodes: &[Locks]) -> Self {
         let mut report = Self::default();
         let mut spreads = Vec::new();
         let mut latenesses = Vec::new();
-        let keys: std::collections::BTreeSet<&LockKey> =
-            nodes.iter().flat_map(Locks::keys).collect();
-        for key in keys {
-            let times: Vec<i64> = nodes
+        for ((_, from), times) in nodes.iter().flatten().into_group_map() {
+            let (&first, &last) = times
                 .iter()
-                .filter_map(|locks| locks.get(key).copied())
-                .collect();
-            let Some(first) = times.iter().min() else {
-                continue;
-            };
-            let Some(last) = times.iter().max() else {
-                continue;
-            };
+                .copied()
+                .minmax()
+                .into_option()
+                .expect("no group is empty");
             if times.len() < nodes.len() {
                 report.not_everywhere += 1;
                 continue;
             }
             report.count += 1;
-            spreads.push(last.abs_diff(*first));
-            latenesses.push(u64::try_from(last - key.1).unwrap_or(0));
+            spreads.push(last.abs_diff(first));
+            latenesses.push(u64::try_from(last - from).unwrap_or(0));
         }
         report.spread_us = Quantiles::of(spreads);
         report.lateness_us = Quantiles::of(latenesses);

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::future::try_join_all;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{or_dash, short};
@@ -11,8 +12,8 @@ use interlock_client::term::from_wire;
 use interlock_client::view::DecisionView;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{IdType, Measure, hex};
-use interlock_wire::v1::{Decision, LookupRequest, LookupResponse, Subject, SubjectDecision};
-use tokio::task::JoinSet;
+use interlock_wire::v1::{Decision, LookupRequest, SubjectDecision};
+use itertools::Itertools as _;
 use tokio::time::Instant;
 
 use super::REFERENCE;
@@ -78,7 +79,7 @@ impl Settling<'_> {
             for observer in self.observers {
                 digests.push(observer.node.status().await?.frontier_digest);
             }
-            if digests.windows(2).all(|pair| pair[0] == pair[1]) {
+            if digests.iter().all_equal() {
                 return Ok(());
             }
             tokio::time::sleep(POLL).await;
@@ -88,15 +89,11 @@ impl Settling<'_> {
     /// No subject's measure still waits for its notice delay. All nodes know the same, so one can
     /// speak for all.
     async fn all_in_force(&self) -> Result<(), Failure> {
-        let Some(first) = self.observers.first() else {
-            return Ok(());
-        };
         let mut pending = self.subjects.clone();
         loop {
             let mut waiting = Vec::new();
             for chunk in pending.chunks(MAX_SUBJECTS) {
-                let response = lookup(&first.node, self.request(chunk)).await?;
-                let decisions = chunk.iter().zip(&response.decisions);
+                let decisions = chunk.iter().zip(self.ask_first(chunk).await?);
                 waiting.extend(
                     decisions
                         .filter(|(_, d)| is_waiting(d))
@@ -150,7 +147,7 @@ impl Settling<'_> {
         let Some(first) = self.observers.first() else {
             return Ok(Vec::new());
         };
-        Ok(lookup(&first.node, self.request(chunk)).await?.decisions)
+        self.ask(&first.node, chunk).await
     }
 
     /// What every node says of these subjects, with the node's member.
@@ -158,43 +155,33 @@ impl Settling<'_> {
         &self,
         chunk: &[&str],
     ) -> Result<Vec<(String, Vec<SubjectDecision>)>, Failure> {
-        let mut calls = JoinSet::new();
-        for observer in self.observers {
-            let node = observer.node.clone();
-            let member = observer.member.clone();
-            let request = self.request(chunk);
-            calls.spawn(async move { Ok((member, lookup(&node, request).await?.decisions)) });
-        }
-        let answers: Result<Vec<_>, Failure> = calls.join_all().await.into_iter().collect();
-        let mut answers = answers?;
-        answers.sort_by(|(one, _), (other, _)| one.cmp(other));
-        Ok(answers)
+        let calls = self.observers.iter().map(|it| self.ask(&it.node, chunk));
+        let members = self.observers.iter().map(|it| it.member.clone());
+        Ok(members.zip(try_join_all(calls).await?).collect())
     }
 
-    fn request(&self, chunk: &[&str]) -> LookupRequest {
-        let subject =
-            |subject: &&str| -> Subject { identifier(self.id_type, (*subject).to_owned()) };
-        LookupRequest {
-            subjects: chunk.iter().map(subject).collect(),
+    async fn ask(&self, node: &Client, chunk: &[&str]) -> Result<Vec<SubjectDecision>, Failure> {
+        let request = LookupRequest {
+            subjects: chunk
+                .iter()
+                .map(|it| identifier(self.id_type, *it))
+                .collect(),
             purpose: REFERENCE.to_owned(),
             consent: REFERENCE.to_owned(),
             ..Default::default()
+        };
+        let decisions = node.call(&request).await?.decisions;
+        if decisions.len() != chunk.len() {
+            let message = format!(
+                "the node at {} answered for {} subjects of {}",
+                node.address(),
+                decisions.len(),
+                chunk.len()
+            );
+            return Err(Failure::new(Exit::Failed, message));
         }
+        Ok(decisions)
     }
-}
-
-async fn lookup(node: &Client, request: LookupRequest) -> Result<LookupResponse, Failure> {
-    let expected = request.subjects.len();
-    let response: LookupResponse = node.call(&request).await?;
-    if response.decisions.len() != expected {
-        let message = format!(
-            "the node at {} answered for {} subjects of {expected}",
-            node.address(),
-            response.decisions.len()
-        );
-        return Err(Failure::new(Exit::Failed, message));
-    }
-    Ok(response)
 }
 
 /// Whether what is announced is not yet in force.

@@ -10,12 +10,13 @@ use interlock_node_transport::system::clock::SteppedClock;
 use interlock_record::{Span, Time};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1::{self, DerivedKind, LoanResult, LoanStatus, Measure};
-use tokio::task::JoinSet;
 
 use super::cohorts::{Event, Party, RING_DEVICE};
 use super::people::{self, Person};
 use super::staff::Staff;
 use crate::demo::consortium::{LENDERS, Members, REFERENCE, TIME_ZONE};
+use crate::drafts;
+use crate::nodes::step;
 
 /// When the consortium starts, in days ago: before every step of every cohort.
 const FIRST_DAY: u16 = 128;
@@ -84,7 +85,7 @@ impl History {
                 let at = self.midnight.minus(Span::from_days(day));
                 let at = at.plus(Span::from_secs(seconds.try_into()?));
                 counter_clock.move_to(at);
-                step(members, at, written.take()).await?;
+                step(&members.clients, at, written.take()).await?;
                 let sequence = self.play(members, staff, (lender, at), &batch).await?;
                 let member = LENDERS[lender].to_owned();
                 written = (sequence > 0).then_some(v1::KnownRecord {
@@ -94,7 +95,7 @@ impl History {
                 });
             }
         }
-        step(members, now(), written).await
+        Ok(step(&members.clients, now(), written).await?)
     }
 
     pub(super) async fn play_today(
@@ -175,18 +176,19 @@ impl History {
             } else {
                 Measure::Lock
             };
+            let granted_at = self.midnight.minus(person.loan_age(lender));
             let report = v1::LoanReport {
-                loan: person.loan(lender),
-                borrower: Some(person.borrower()),
                 as_of: Some(timestamp(at)),
-                status: status.into(),
                 days_overdue,
-                record_activity: true,
-                granted_at: Some(timestamp(self.midnight.minus(person.loan_age(lender)))),
                 balance: person.balance(status).map_or_default(|it| it.to_string()),
                 applied_measure: (days_overdue > 0).then_some(applied.into()),
                 notice_ref: REFERENCE.to_owned(),
-                ..Default::default()
+                ..drafts::loan(
+                    &person.loan(lender),
+                    person.identifier(),
+                    status,
+                    granted_at,
+                )
             };
             Some((index, report))
         };
@@ -196,12 +198,7 @@ impl History {
             return Ok(0);
         }
 
-        let reported = client
-            .call(&v1::ReportLoansRequest {
-                loans,
-                ..Default::default()
-            })
-            .await?;
+        let reported = client.call(&drafts::loans(loans)).await?;
         for (person, outcome) in people.into_iter().zip(reported.outcomes) {
             ensure!(
                 outcome.result() != LoanResult::Refused,
@@ -247,14 +244,9 @@ impl History {
             Event::Loan(..) | Event::Confirm | Event::Exempt | Event::Override => return Ok(0),
             Event::Flag(reason, severity) => {
                 let flags = vec![v1::FlagDraft {
-                    subject: Some(person.subject()),
-                    reason: reason.into(),
-                    severity: severity.into(),
                     confidence: 90,
-                    applied_measure: Some(Measure::Lock.into()),
-                    notice_ref: REFERENCE.to_owned(),
                     case_ref: person.loan(lender),
-                    ..Default::default()
+                    ..drafts::flag(person.subject(), reason, severity, REFERENCE)
                 }];
                 let request = v1::RaiseFlagsRequest {
                     flags,
@@ -396,22 +388,4 @@ impl History {
         };
         why.text(self.language)
     }
-}
-
-/// Moves all clocks to `to`, once every node has the record that was written last.
-async fn step(members: &Members, to: Time, written: Option<v1::KnownRecord>) -> anyhow::Result<()> {
-    let request = v1::StepRequest {
-        to: Some(timestamp(to)),
-        after: written.into_iter().collect(),
-    };
-    let mut steps = JoinSet::new();
-    for client in &members.clients {
-        let client = client.clone();
-        let request = request.clone();
-        steps.spawn(async move { client.call(&request).await });
-    }
-    while let Some(stepped) = steps.join_next().await {
-        stepped??;
-    }
-    Ok(())
 }

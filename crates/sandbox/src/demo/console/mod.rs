@@ -68,7 +68,8 @@ pub(super) async fn run(
     let counter = consortium.start_counter(clock.clone()).await?;
     let counter_clock = clock.stepped().expect("a standing clock can be moved");
 
-    let stepped = settings(&(stepped_clock(history.start()) + &counter.settings));
+    let settings = format!("local.overlay = \"overlay.toml\"\n{}", counter.settings);
+    let stepped = stepped_clock(history.start()) + &settings;
     let past = async |members: &Members| {
         let staff = Staff::create(members).await?;
         history.play_past(members, &staff, counter_clock).await?;
@@ -83,7 +84,7 @@ pub(super) async fn run(
         back_up(members).await?;
         serve(members, &staff, &history, language, announce).await
     };
-    let settings = settings(&counter.settings);
+
     tokio::select! {
         ended = consortium.run(&settings, stop, present) => ended.map(drop),
         never = follow_system_clock(counter_clock) => match never {},
@@ -148,10 +149,6 @@ fn terms(language: Language) -> PerLender {
             ",name={name},contact=risk@{domain},borrower_contact=service@{domain},quota={quota}"
         )
     })
-}
-
-fn settings(more: &str) -> PerLender {
-    std::array::from_fn(|_| format!("local.overlay = \"overlay.toml\"\n{more}"))
 }
 
 /// Periodic tasks would run for every simulated minute, so they are off.

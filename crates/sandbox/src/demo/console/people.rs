@@ -7,7 +7,7 @@ use interlock_record::{IdType, Span, normalise};
 use interlock_trials::dice::Dice;
 use interlock_wire::v1;
 
-use super::cohorts::{COHORTS, CheckedLoan, Cohort, Omission, Party};
+use super::cohorts::{COHORTS, Cohort, Omission, Party};
 use crate::demo::consortium::{LENDERS, REFERENCE};
 
 /// A customer of the first lender.
@@ -76,7 +76,9 @@ impl Person {
 
     /// How long before today that loan was granted.
     pub(super) fn loan_age(&self, lender: usize) -> Span {
-        if let Some(loan) = self.checked_loan(lender) {
+        if lender == self.lender(Party::Own)
+            && let Some(loan) = self.cohort.loan
+        {
             return Span::from_days(loan.granted);
         }
         // Older than any arrears that are reported on it.
@@ -100,11 +102,17 @@ impl Person {
         identifier(IdType::IdNumber, &self.id_number)
     }
 
-    pub(super) fn borrower(&self) -> v1::Borrower {
+    /// What their loans name them by.
+    pub(super) fn identifier(&self) -> v1::Subject {
         if self.cohort.omission == Some(Omission::Document) {
-            return Borrower::from(self.phone()).into();
+            self.phone()
+        } else {
+            self.subject()
         }
-        Borrower::from(self.subject()).into()
+    }
+
+    pub(super) fn borrower(&self) -> v1::Borrower {
+        Borrower::from(self.identifier()).into()
     }
 
     pub(super) fn customer(&self) -> v1::Customer {
@@ -132,14 +140,6 @@ impl Person {
             purpose: msg!(ui_purpose, purpose = "APPLICATION").text(Language::English),
             consent: REFERENCE.to_owned(),
             ..Default::default()
-        }
-    }
-
-    fn checked_loan(&self, lender: usize) -> Option<CheckedLoan> {
-        if lender == self.lender(Party::Own) {
-            self.cohort.loan
-        } else {
-            None
         }
     }
 

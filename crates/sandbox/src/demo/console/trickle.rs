@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use interlock_client::Client;
-use interlock_wire::v1::{self, Measure, Reason, Severity, WithdrawCause};
+use interlock_wire::v1::{self, Reason, Severity, WithdrawCause};
 use tokio::time::sleep;
 
 use super::people::Person;
 use crate::demo::consortium::{Members, REFERENCE};
+use crate::drafts;
 
 /// The time between two steps. A cascade takes five such pauses.
 const PAUSE: Duration = Duration::from_secs(4);
@@ -48,15 +49,7 @@ async fn cascade(
 }
 
 async fn raise(lender: &Client, person: &Person, severity: Severity) -> anyhow::Result<Vec<u8>> {
-    let flag = v1::FlagDraft {
-        subject: Some(person.subject()),
-        reason: Reason::Overdue.into(),
-        severity: severity.into(),
-        confidence: 100,
-        applied_measure: Some(Measure::Lock.into()),
-        notice_ref: REFERENCE.to_owned(),
-        ..Default::default()
-    };
+    let flag = drafts::flag(person.subject(), Reason::Overdue, severity, REFERENCE);
     let request = v1::RaiseFlagsRequest {
         flags: vec![flag],
         ..Default::default()

@@ -350,10 +350,18 @@ fn a_sweep_weighs_refusals_where_honest_people_apply() {
         &workspace.read("sweep/frontier.svg"),
         &["wrongful_lock_days"],
     );
-    assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_share_mean"]);
+    assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_lock_days"]);
     // Without `[effects]`, the rows have only the basic columns.
     assert!(!workspace.read("sweep/rows.csv").contains("loss_prevented"));
-    assert!(!workspace.read("sweep/manifest.json").contains("trade_off"));
+
+    // An older sweep may have stored no trade-off.
+    let mut manifest: Value =
+        serde_json::from_str(&workspace.read("sweep/manifest.json")).expect("JSON");
+    assert_eq!(manifest["trade_off"]["wrongful"], "wrongful_lock_days");
+    manifest["trade_off"].take();
+    workspace.write("sweep/manifest.json", &manifest.to_string());
+    workspace.sim("plot sweep").ended(0);
+    assert_contains(&workspace.read("sweep/phase.svg"), &["wrongful_lock_days"]);
 }
 
 #[test]

@@ -25,7 +25,7 @@ pub(super) struct Manifest {
     /// What was left out of the log of events, for want of room.
     #[serde(default, skip_serializing_if = "is_nothing")]
     pub events_left_out: u64,
-    /// What a sweep last weighed, if it has `[effects]` or weighed more than basic columns.
+    /// What a sweep last weighed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trade_off: Option<TradeOff>,
 }

@@ -10,8 +10,7 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::scenario::Setting;
 use interlock_sim::cascade::sweep::Axis;
 use interlock_sim::cascade::{
-    Column, Logged, Runs, SweepError, Topic, columns as basic_columns, row_columns, run_sweep,
-    scenario_columns,
+    Column, Logged, Runs, SweepError, Topic, columns as basic_columns, run_sweep, scenario_columns,
 };
 
 use self::files::SweepFiles;
@@ -93,10 +92,7 @@ impl Sweep {
         self.check_modelled(first.topic(), &modelled)?;
         let weighed = TradeOff::of(&first, &modelled)
             .overridden(self.contained.as_deref(), self.wrongful.as_deref());
-        let is_basic = first.effects.is_none()
-            && first.cut_off.is_none()
-            && weighed.check(&row_columns(&first)).is_ok();
-        manifest.trade_off = (!is_basic).then(|| weighed.clone());
+        manifest.trade_off = Some(weighed.clone());
         let mut files = SweepFiles::open(&self.out, &manifest, &first, &keys)?;
 
         let total = grid.len() * reps as usize;

@@ -10,6 +10,7 @@ use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
 use interlock_sim::plot::{PlotError, frontier, lags, locks_over_time, money_lent, phase};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::Plot;
@@ -43,7 +44,7 @@ impl fmt::Display for Drawn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let written = self.written.iter().map(|path| format!("wrote {path}"));
         let left_out = self.left_out.iter().map(|why| format!("left out {why}"));
-        f.write_str(&written.chain(left_out).collect::<Vec<_>>().join("\n"))
+        f.write_str(&written.chain(left_out).join("\n"))
     }
 }
 
@@ -52,25 +53,18 @@ impl Plot {
         let mut drawn = Drawn::default();
         let rows = self.rows(ROWS)?;
         let points = points(&rows);
-        for (data, picture, draw) in [
-            (
-                DAILY,
-                "locks-over-time.svg",
-                locks_over_time as fn(&str) -> Result<String, PlotError>,
-            ),
-            (LAGS, "lags.svg", lags),
-        ] {
-            let path = self.directory.join(data);
-            if path.exists() {
-                let text = read_series(&path)?;
-                self.picture(picture, draw(&text), &mut drawn)?;
-            }
-        }
-        let lent = self.directory.join(LENT);
-        if lent.exists() {
-            let text = read_series(&lent)?;
-            self.picture("money-lent.svg", money_lent(&text, &points), &mut drawn)?;
-        }
+        let mut series =
+            |data: &str, picture: &str, draw: &dyn Fn(&str) -> Result<String, PlotError>| {
+                let path = self.directory.join(data);
+                if path.exists() {
+                    self.picture(picture, draw(&read_series(&path)?), &mut drawn)?;
+                }
+                anyhow::Ok(())
+            };
+        series(DAILY, "locks-over-time.svg", &locks_over_time)?;
+        series(LAGS, "lags.svg", &lags)?;
+        series(LENT, "money-lent.svg", &|text| money_lent(text, &points))?;
+
         if points.len() > 1 {
             self.sweep(rows[0].topic, points, &mut drawn)?;
         }
@@ -100,14 +94,9 @@ impl Plot {
 
     fn sweep(&self, topic: Topic, mut grid: Vec<Point>, drawn: &mut Drawn) -> anyhow::Result<()> {
         let stored = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
-        let shows_spread = stored.is_none() && topic == Topic::Locks;
+        // Sweeps of 0.6.0 and earlier may have stored none.
         let default = stored.unwrap_or_else(|| TradeOff::basic(topic));
-        let shown = if shows_spread {
-            "wrongful_share_mean"
-        } else {
-            default.wrongful.as_str()
-        };
-        let column = self.column.as_deref().unwrap_or(shown);
+        let column = self.column.as_deref().unwrap_or(&default.wrongful);
         let weighed = default.overridden(self.contained.as_deref(), self.wrongful.as_deref());
         let check = |grid: &[Point]| {
             grid.iter().try_for_each(|it| {

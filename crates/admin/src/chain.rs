@@ -80,6 +80,11 @@ impl Chain {
             .map(AsRef::as_ref)
     }
 
+    /// Whether a version holds, and has not been displaced.
+    pub fn holds(&self, id: Digest) -> bool {
+        self.charters.chain().iter().any(|held| held.id() == id)
+    }
+
     /// The groups that have signed a version, of those of the version before it and of its own.
     pub fn signed_by(&self, charter: &Charter) -> Option<[BTreeSet<String>; 2]> {
         let previous = self.version(charter.previous?)?;
@@ -114,6 +119,14 @@ impl CharterFile {
             )));
         }
         Ok(Self::Chain(Chain::parse(&name, &text)?))
+    }
+
+    /// All versions, unless it is a single document.
+    pub const fn charters(&self) -> Option<&Charters> {
+        match self {
+            Self::Chain(chain) => Some(&chain.charters),
+            Self::Document(_) => None,
+        }
     }
 
     /// The consortium; a later version's document alone does not tell it.

@@ -9,16 +9,10 @@ use anyhow::Context as _;
 use interlock_files::directory_of;
 use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
-use toml_edit::{DocumentMut, InlineTable, Item, Value};
+use toml_edit::{DocumentMut, InlineTable, Item, Table};
 
-use crate::exit::Failure;
 use crate::file::read_toml_text;
 use crate::secret::write_public;
-
-/// The error for a configuration, or a file that it names, that cannot be used.
-pub(crate) fn bad_input(error: &anyhow::Error) -> Failure {
-    Failure::bad_input(format!("{error:#}"))
-}
 
 /// A path as the configuration file `config` spells it.
 pub(crate) fn relative_to(config: &Path, path: &Path) -> String {
@@ -44,13 +38,15 @@ pub(crate) fn set_peppers(
     })
 }
 
-/// Sets a top-level key and keeps its comments.
-pub(crate) fn set(document: &mut DocumentMut, key: &str, value: impl Into<Value>) {
-    let mut value = value.into();
-    if let Some(old) = document.get(key).and_then(Item::as_value) {
-        *value.decor_mut() = old.decor().clone();
+/// Sets a key of a table. One that is there keeps its comments.
+pub(crate) fn set(table: &mut Table, key: &str, item: impl Into<Item>) {
+    let mut item = item.into();
+    if let Some(Item::Value(old)) = table.get(key)
+        && let Item::Value(new) = &mut item
+    {
+        *new.decor_mut() = old.decor().clone();
     }
-    document[key] = Item::Value(value);
+    table[key] = item;
 }
 
 /// Creates or replaces `path`, with the mode of `like` and, when run as root, its owner.

@@ -1,5 +1,6 @@
 //! The outcome of an operation as an exit code, and the error that has one.
 
+use std::fmt::Display;
 use std::process::ExitCode;
 
 /// What the exit code tells a script.
@@ -26,6 +27,13 @@ pub enum Exit {
     Failed = 8,
     /// The action is not in force: it waits for a second person.
     Pending = 9,
+}
+
+impl Exit {
+    /// [`Self::Done`] if a check has passed, otherwise [`Self::No`].
+    pub const fn done_if(has_passed: bool) -> Self {
+        if has_passed { Self::Done } else { Self::No }
+    }
 }
 
 impl From<Exit> for ExitCode {
@@ -65,4 +73,9 @@ impl Failure {
     pub fn bad_input(message: impl Into<String>) -> Self {
         Self::new(Exit::BadInput, message)
     }
+}
+
+/// Marks an error that lasts until somebody corrects a file, its owner or its mode.
+pub fn bad_input(error: impl Display) -> anyhow::Error {
+    Failure::bad_input(format!("{error:#}")).into()
 }

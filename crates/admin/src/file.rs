@@ -137,14 +137,13 @@ fn open_pipe(pipe: impl Read + 'static) -> io::Result<(Box<dyn Read>, u64)> {
 
 fn decode_text(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
     // Documents are read before a node could be asked for its country.
-    let text = decode(bytes, Country::default()).map_err(|error| {
+    Ok(decode(bytes, Country::default()).map_err(|error| {
         FileError::new(
             &path.display().to_string(),
             u32::try_from(error.line).unwrap_or(u32::MAX),
             error.to_string(),
         )
-    })?;
-    Ok(text)
+    })?)
 }
 
 fn unreadable(path: &Path, error: &io::Error, limit: u64) -> anyhow::Error {

@@ -11,10 +11,10 @@ use interlock_files::{directory_of, sync_parent};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
 use interlock_node::custody::passphrase::{PassphraseConfig, PassphraseSource};
-use interlock_record::{PublicKey, hex, unhex};
+use interlock_record::{PublicKey, SigningKey, hex, unhex};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, bad_input};
 use crate::file::read_text;
 
 /// Who may read a secret: its owner.
@@ -50,7 +50,7 @@ pub fn read_seed(
                 .with_context(|| path.display().to_string())
         }
     };
-    read().map_err(|error: anyhow::Error| Failure::bad_input(format!("{error:#}")).into())
+    read().map_err(bad_input)
 }
 
 /// Encrypts a seed under a new passphrase, from a file or asked for.
@@ -63,9 +63,7 @@ pub fn encrypt(
     access: SecretAccess,
 ) -> anyhow::Result<EncryptedKey> {
     let source = passphrase.map_or(PassphraseSource::Terminal, PassphraseSource::File);
-    let passphrase = source
-        .get_new(access)
-        .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+    let passphrase = source.get_new(access).map_err(bad_input)?;
     let mut randomness = [0; 40];
     fill_random(&mut randomness)?;
     Ok(EncryptedKey::seal(
@@ -178,6 +176,14 @@ pub fn read_secret(path: &Path) -> anyhow::Result<Secret> {
 pub fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
     getrandom::fill(bytes)
         .map_err(|error| Failure::new(Exit::Failed, format!("cannot get random bytes: {error}")))
+}
+
+/// The public half of the key in a file. It needs no passphrase.
+pub(crate) fn read_public_half(path: &Path, access: SecretAccess) -> anyhow::Result<PublicKey> {
+    Ok(match KeyFile::read(path, access).map_err(bad_input)? {
+        KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
+        KeyFile::Encrypted(key) => key.public(),
+    })
 }
 
 #[cfg(test)]

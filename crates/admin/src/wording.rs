@@ -13,18 +13,15 @@ pub type Word = fn(&Remarks<'_>) -> String;
 
 /// The text with whatever could move a terminal's cursor written out.
 pub fn printable(text: &str) -> String {
-    if !text.chars().any(char::is_control) {
-        return text.to_owned();
+    let mut shown = String::with_capacity(text.len());
+    for c in text.chars() {
+        if c.is_control() {
+            shown.extend(c.escape_default());
+        } else {
+            shown.push(c);
+        }
     }
-    text.chars()
-        .map(|c| {
-            if c.is_control() {
-                c.escape_default().to_string()
-            } else {
-                c.to_string()
-            }
-        })
-        .collect()
+    shown
 }
 
 /// A path as a shell takes it for one word, for commands that are to be typed.
@@ -53,8 +50,8 @@ pub fn people(count: u64) -> String {
 }
 
 /// A value in a table, or a dash.
-pub fn or_dash<T: ToString>(value: Option<&T>) -> String {
-    value.map_or_else(|| "-".to_owned(), T::to_string)
+pub fn or_dash(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| "-".to_owned(), |it| it.to_string())
 }
 
 /// The first digits of an id, enough for people to tell ids apart.

@@ -1,7 +1,7 @@
 //! The command line: the groups of commands, and what all commands share.
 
 use std::ffi::OsString;
-use std::future::Future;
+
 use std::pin::pin;
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_client::NodeAddress;
-use tokio::runtime;
+use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
@@ -45,14 +45,7 @@ pub(crate) struct Cli {
 #[derive(Debug, Args)]
 struct ProgramOptions {
     /// Output format: text, or JSON with one document per line.
-    #[arg(
-        short = 'o',
-        long = "output",
-        value_name = "FORMAT",
-        global = true,
-        value_enum,
-        default_value = "human"
-    )]
+    #[arg(short = 'o', long = "output", global = true, default_value = "human")]
     format: Format,
     /// The node to connect to, for commands that accept --node.
     #[arg(long = NODE_OPTION, value_name = "ADDR")]
@@ -190,10 +183,7 @@ pub(crate) fn block_on(
     const TIME_TO_YIELD: Duration = Duration::from_millis(500);
     const INTERRUPTED: &str = "interrupted";
 
-    let runtime = runtime::Builder::new_multi_thread()
-        .enable_all()
-        .build()
-        .context("cannot start the runtime")?;
+    let runtime = Runtime::new().context("cannot start the runtime")?;
     runtime.block_on(async {
         let mut terminate = signal(SignalKind::terminate()).context("cannot wait for SIGTERM")?;
         let mut interrupt = signal(SignalKind::interrupt()).context("cannot wait for SIGINT")?;

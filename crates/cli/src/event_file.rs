@@ -60,14 +60,11 @@ pub(crate) fn read(path: &Path, reading: &Reading<'_>) -> anyhow::Result<EventFi
 /// # Errors
 /// As [`read`].
 pub(crate) fn read_and_tell(path: &Path, reading: &Reading<'_>) -> anyhow::Result<Events> {
-    let EventFile {
-        events,
-        assumptions,
-    } = read(path, reading)?;
-    for assumption in assumptions {
+    let file = read(path, reading)?;
+    for assumption in file.assumptions {
         say(&format!("{}: {assumption}", path.display()));
     }
-    Ok(events)
+    Ok(file.events)
 }
 
 #[cfg(test)]

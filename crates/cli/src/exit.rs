@@ -9,6 +9,7 @@ use interlock_admin::wording::printable;
 use interlock_i18n::{Language, Message};
 use interlock_rules::text::FileError;
 use interlock_tables::FileErrors;
+use itertools::Itertools as _;
 
 use crate::logging;
 
@@ -38,7 +39,7 @@ pub(crate) fn report(error: &anyhow::Error) -> Exit {
     }
     if let Some(errors) = error
         .chain()
-        .find_map(|cause| cause.downcast_ref::<FileErrors>())
+        .find_map(<dyn Error>::downcast_ref::<FileErrors>)
     {
         errors.to_string().lines().for_each(say);
         return exit;
@@ -100,8 +101,8 @@ fn usage_line(text: &str) -> String {
         .next()
         .unwrap_or(message);
     let message = message.strip_prefix("error: ").unwrap_or(message);
-    let words: Vec<&str> = message.split_whitespace().collect();
-    format!("{} (--help says what there is)", words.join(" "))
+    let line = message.split_whitespace().join(" ");
+    format!("{line} (--help says what there is)")
 }
 
 /// One line on stderr, whatever `text` contains.
@@ -111,7 +112,7 @@ pub(crate) fn say(text: &str) {
         return;
     }
 
-    let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let line = text.split_whitespace().join(" ");
     // Nobody can be told that stderr is closed.
     let _ = writeln!(io::stderr(), "{}", printable(&line));
 }

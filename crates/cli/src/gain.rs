@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use interlock_admin::wording::printable;
 use interlock_i18n::{Language, Message, msg};
 use interlock_report::gain::{Report, Table};
+use itertools::Itertools as _;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::screen;
@@ -52,7 +53,7 @@ fn prose_width() -> usize {
 }
 
 fn lines(texts: impl IntoIterator<Item = String>) -> String {
-    texts.into_iter().collect::<Vec<_>>().join("\n")
+    texts.into_iter().join("\n")
 }
 
 /// The titles and the rows. Labels below a heading are indented.
@@ -63,13 +64,13 @@ fn indented_rows(table: &Table, text: impl Fn(&Message) -> String) -> Vec<(Strin
     )];
     let mut indent = "";
     for (label, cells) in &table.rows {
-        let label = if cells.is_empty() {
-            text(label)
+        if cells.is_empty() {
+            rows.push((text(label), Vec::new()));
+            indent = INDENT;
         } else {
-            format!("{indent}{}", text(label))
-        };
-        indent = if cells.is_empty() { INDENT } else { indent };
-        rows.push((label, cells.iter().map(&text).collect()));
+            let label = format!("{indent}{}", text(label));
+            rows.push((label, cells.iter().map(&text).collect()));
+        }
     }
     rows
 }

@@ -21,7 +21,7 @@ static FORMAT: OnceLock<LogFormat> = OnceLock::new();
 /// The option of commands that run a server.
 #[derive(Debug, Args)]
 pub(crate) struct LogArgs {
-    #[arg(long, value_name = "FORMAT", value_enum, help = FORMAT_HELP)]
+    #[arg(long, value_name = "FORMAT", help = FORMAT_HELP)]
     log_format: Option<LogFormat>,
 }
 

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 use std::io::{self, BufWriter, Stdout, Write as _};
 
+use interlock_admin::exit::Exit;
 use serde::Serialize;
 
 /// How results are written.
@@ -48,10 +49,34 @@ impl Output {
 
     /// Writes the value as JSON, or as `Display` writes it, whichever is asked for.
     pub(crate) fn result(&mut self, value: &(impl Serialize + Display)) -> anyhow::Result<()> {
+        self.result_as(value, value)
+    }
+
+    /// Writes the value as JSON, or else the text.
+    pub(crate) fn result_as(
+        &mut self,
+        value: &impl Serialize,
+        text: impl Display,
+    ) -> anyhow::Result<()> {
         match self.format {
             Format::Json => self.json(value),
-            Format::Human => Ok(self.line(value)?),
+            Format::Human => Ok(self.line(text)?),
         }
+    }
+
+    /// Writes the result of a command that has succeeded.
+    pub(crate) fn finish(&mut self, value: &(impl Serialize + Display)) -> anyhow::Result<Exit> {
+        self.finish_as(value, value)
+    }
+
+    /// As [`Self::finish`], with the text apart from the value.
+    pub(crate) fn finish_as(
+        &mut self,
+        value: &impl Serialize,
+        text: impl Display,
+    ) -> anyhow::Result<Exit> {
+        self.result_as(value, text)?;
+        Ok(Exit::Done)
     }
 
     /// Lets what was written so far be seen.
@@ -59,13 +84,18 @@ impl Output {
         self.stdout.flush()
     }
 
-    /// Prints the next step of a set-up on standard error, after the result. JSON output has none.
-    pub(crate) fn next_step(&mut self, step: &str) -> io::Result<()> {
+    /// Prints a line on standard error, after the result. JSON output has none.
+    pub(crate) fn note(&mut self, text: &str) -> io::Result<()> {
         if !self.is_json() {
             self.flush()?;
-            crate::exit::say(&format!("next: {step}"));
+            crate::exit::say(text);
         }
         Ok(())
+    }
+
+    /// Prints the next step of a set-up as a note.
+    pub(crate) fn next_step(&mut self, step: &str) -> io::Result<()> {
+        self.note(&format!("next: {step}"))
     }
 
     /// As [`Self::next_step`], but only on a terminal, for a command whose result scripts capture.

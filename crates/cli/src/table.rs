@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use comfy_table::{CellAlignment, ColumnConstraint, ContentArrangement, Width, presets};
 use interlock_admin::wording::printable;
+use itertools::Itertools as _;
 use unicode_width::UnicodeWidthStr;
 
 use crate::screen;
@@ -61,6 +62,11 @@ impl Table {
         self.rows.push(cells);
     }
 
+    /// Adds a row of values that have different types.
+    pub(crate) fn add(&mut self, cells: &[&dyn fmt::Display]) {
+        self.row(cells.iter().map(ToString::to_string));
+    }
+
     /// Whether there is no row below the titles.
     pub(crate) fn is_empty(&self) -> bool {
         self.rows.len() == 1
@@ -112,11 +118,10 @@ impl Table {
         let mut lines = Vec::new();
         for row in &self.rows {
             for group in &groups {
-                let cells: Vec<String> = group
+                let text = group
                     .clone()
                     .map(|index| aligned(&row[index], widths[index], self.alignments[index]))
-                    .collect();
-                let text = cells.join(GAP);
+                    .join(GAP);
                 let text = text.trim_end();
                 if group.start == 0 {
                     lines.push(text.to_owned());

@@ -16,13 +16,6 @@ use crate::client::NodeArgs;
 use crate::exit::say;
 use crate::screen;
 
-/// What a duration and a day mean for an option.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Reading {
-    duration: Direction,
-    day: Edge,
-}
-
 /// Where a duration without a sign leads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Direction {
@@ -141,52 +134,28 @@ impl Told for Moment {
 
 /// The beginning of something past, such as `--since`: 2h is two hours ago, a day is its beginning.
 pub(crate) fn since(text: &str) -> Result<TypedTime, String> {
-    read(
-        text,
-        Reading {
-            duration: Direction::Ago,
-            day: Edge::Beginning,
-        },
-    )
+    read(text, Direction::Ago, Edge::Beginning)
 }
 
 /// The end of something past, such as `--until`: 2h is two hours ago, a day is included.
 pub(crate) fn before(text: &str) -> Result<TypedTime, String> {
-    read(
-        text,
-        Reading {
-            duration: Direction::Ago,
-            day: Edge::End,
-        },
-    )
+    read(text, Direction::Ago, Edge::End)
 }
 
 /// The beginning of something to come, such as `--effective-from`: 2h is in two hours, a day is its beginning.
 pub(crate) fn from_then(text: &str) -> Result<TypedTime, String> {
-    read(
-        text,
-        Reading {
-            duration: Direction::Ahead,
-            day: Edge::Beginning,
-        },
-    )
+    read(text, Direction::Ahead, Edge::Beginning)
 }
 
 /// The end of something to come, such as `--until`: 2h is in two hours, a day is included.
 pub(crate) fn until(text: &str) -> Result<TypedTime, String> {
-    read(
-        text,
-        Reading {
-            duration: Direction::Ahead,
-            day: Edge::End,
-        },
-    )
+    read(text, Direction::Ahead, Edge::End)
 }
 
-fn read(text: &str, reading: Reading) -> Result<TypedTime, String> {
+fn read(text: &str, duration: Direction, edge: Edge) -> Result<TypedTime, String> {
     let wrong = || expected(text);
     if let Some(date) = day(text) {
-        let date = match reading.day {
+        let date = match edge {
             Edge::Beginning => Ok(date),
             Edge::End => date.tomorrow(),
         };
@@ -202,7 +171,7 @@ fn read(text: &str, reading: Reading) -> Result<TypedTime, String> {
         Moment::Ahead(ahead.parse().map_err(|_| wrong())?)
     } else {
         let span = text.parse().map_err(|_| wrong())?;
-        match reading.duration {
+        match duration {
             Direction::Ago => Moment::Ago(span),
             Direction::Ahead => Moment::Ahead(span),
         }

@@ -1,12 +1,13 @@
 //! A charter's document as text that is changed in place: what is not touched stays as people wrote
 //! it, comments and all.
 
-use interlock_record::{FeedId, MemberId};
+use interlock_record::{FeedId, MemberId, Time};
 use interlock_rules::charter::{Charter, LastHead};
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
 
 use super::hints::without_admission_hint;
 use super::member::{MemberLine, QuotaLine};
+use crate::config_edit::set;
 use crate::exit::Failure;
 
 /// Marks the end of a feed that its proposer chose. It is a comment because the charter's format
@@ -24,16 +25,21 @@ impl NextDocument {
     /// When its text is not TOML.
     pub fn after(previous: &Charter) -> anyhow::Result<Self> {
         let mut this = Self(without_admission_hint(previous).parse()?);
-        let root = this.0.as_table_mut();
-        root.remove("resolves");
-        this.set("version", value(i64::from(previous.version) + 1));
-        this.set("previous", value(previous.id().to_string()));
+        this.0.remove("resolves");
+        this.set("version", i64::from(previous.version) + 1);
+        this.set("previous", previous.id().to_string());
         Ok(this)
     }
 
     /// Sets a key of the document itself.
-    pub fn set(&mut self, key: &str, item: Item) {
-        set(self.0.as_table_mut(), key, item);
+    pub fn set(&mut self, key: &str, item: impl Into<Item>) {
+        set(&mut self.0, key, item);
+    }
+
+    /// Sets when the version is issued, and when it takes effect.
+    pub fn set_dates(&mut self, issued_at: Time, effective_from: Time) {
+        self.set("issued_at", issued_at.to_string());
+        self.set("effective_from", effective_from.to_string());
     }
 
     /// Sets one of the limits.
@@ -41,11 +47,7 @@ impl NextDocument {
     /// # Errors
     /// When `limits` is not a table.
     pub fn set_limit(&mut self, key: &str, item: Item) -> Result<(), Failure> {
-        let limits = self
-            .0
-            .as_table_mut()
-            .entry("limits")
-            .or_insert_with(toml_edit::table);
+        let limits = self.0.entry("limits").or_insert_with(toml_edit::table);
         let limits = limits
             .as_table_like_mut()
             .ok_or_else(|| not("limits", "a table"))?;
@@ -55,19 +57,19 @@ impl NextDocument {
 
     /// Whether it discards conflicting versions.
     pub fn resolves_conflict(&self) -> bool {
-        self.0.as_table().contains_key("resolves")
+        self.0.contains_key("resolves")
     }
 
     /// Replaces `[counter]` with these keys and values, or removes it.
     pub fn set_counter(&mut self, keys: Option<[(&str, String); 2]>) {
-        self.0.as_table_mut().remove("counter");
+        self.0.remove("counter");
         if let Some(keys) = keys {
             let mut table = Table::new();
             for (key, text) in keys {
                 table.insert(key, value(text));
             }
             apart(&mut table);
-            self.set("counter", Item::Table(table));
+            self.set("counter", table);
         }
     }
 
@@ -77,7 +79,7 @@ impl NextDocument {
     /// When `policy` is not TOML.
     pub fn set_policy(&mut self, policy: &str) -> anyhow::Result<()> {
         let policy: DocumentMut = policy.parse()?;
-        self.set("policy", Item::Table(policy.into_table()));
+        self.set("policy", policy.into_table());
         Ok(())
     }
 
@@ -89,7 +91,7 @@ impl NextDocument {
         let member: DocumentMut = toml::to_string(member)?.parse()?;
         let mut member = member.into_table();
         apart(&mut member);
-        tables(self.0.as_table_mut(), "member")?.push(member);
+        tables(&mut self.0, "member")?.push(member);
         Ok(())
     }
 
@@ -97,7 +99,12 @@ impl NextDocument {
     ///
     /// # Errors
     /// When the charter does not name the member.
-    pub fn set_member(&mut self, id: MemberId, key: &str, item: Item) -> Result<(), Failure> {
+    pub fn set_member(
+        &mut self,
+        id: MemberId,
+        key: &str,
+        item: impl Into<Item>,
+    ) -> Result<(), Failure> {
         set(self.member(id)?, key, item);
         Ok(())
     }
@@ -155,7 +162,7 @@ impl NextDocument {
     }
 
     fn member(&mut self, id: MemberId) -> Result<&mut Table, Failure> {
-        let mut members = tables(self.0.as_table_mut(), "member")?.iter_mut();
+        let mut members = tables(&mut self.0, "member")?.iter_mut();
         let named =
             |table: &&mut Table| table.get("id").and_then(Item::as_str) == Some(id.as_str());
         members
@@ -163,10 +170,20 @@ impl NextDocument {
             .ok_or_else(|| unnamed(&format!("member {id}")))
     }
 
+    /// The version that it has become.
+    ///
+    /// # Errors
+    /// When nodes would refuse it.
+    pub fn parse(self) -> Result<Charter, Failure> {
+        Charter::parse("the draft", &self.text()).map_err(|error| {
+            Failure::bad_input(format!("the version would be refused: {}", error.message))
+        })
+    }
+
     /// The text.
     pub fn text(mut self) -> String {
         // Tables come in the order in which they stand in the document, added ones in their place.
-        unplaced(self.0.as_table_mut());
+        unplaced(&mut self.0);
         self.0.to_string()
     }
 }
@@ -188,21 +205,6 @@ fn unnamed(what: &str) -> Failure {
 
 fn not(key: &str, what: &str) -> Failure {
     Failure::bad_input(format!("{key}: expected {what}"))
-}
-
-/// Sets a key; one that is there keeps its comments.
-fn set(table: &mut Table, key: &str, item: Item) {
-    match table.get_mut(key) {
-        Some(Item::Value(old)) if item.is_value() => {
-            let decor = old.decor().clone();
-            if let Item::Value(mut new) = item {
-                *new.decor_mut() = decor;
-                *old = new;
-            }
-        }
-        Some(old) => *old = item,
-        None => drop(table.insert(key, item)),
-    }
 }
 
 /// A list of tables, however it was written.

@@ -14,7 +14,7 @@ use crate::secret::{Secret, fill_random};
 const FIRST_VERSION: u32 = 1;
 const FIRST_EPOCH: u32 = 1;
 
-/// The document, in the order in which it is written.
+/// The document, in the order in which it is written. TOML leaves out a `None`.
 #[derive(Debug, Serialize)]
 struct Document {
     format: u64,
@@ -22,13 +22,10 @@ struct Document {
     version: u32,
     rules: u32,
     nonce: Digest,
-    #[serde(skip_serializing_if = "Option::is_none")]
     quorum: Option<u32>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     release_k: Option<u32>,
     pepper_epoch: u32,
     pepper_check: Digest,
-    #[serde(skip_serializing_if = "Option::is_none")]
     counter: Option<BTreeMap<&'static str, String>>,
     limits: Limits,
     member: Vec<MemberLine>,
@@ -37,7 +34,6 @@ struct Document {
 
 #[derive(Debug, Serialize)]
 struct Limits {
-    #[serde(skip_serializing_if = "Option::is_none")]
     max_clock_skew: Option<Span>,
     statements_a_day: u64,
 }

@@ -8,7 +8,7 @@ use interlock_record::{MemberId, PublicKey, Span};
 use serde::{Deserialize, Serialize};
 
 use crate::exit::Failure;
-use crate::file::{read_text, within_toml_limits};
+use crate::file::read_toml_text;
 use crate::public_key;
 
 const FIRST_FEED: u32 = 1;
@@ -105,7 +105,7 @@ impl MemberLine {
     /// # Errors
     /// When it cannot be read, or is another kind of file.
     pub fn read(file: &Path) -> anyhow::Result<Self> {
-        let text = within_toml_limits(file, read_text(file)?)?;
+        let text = read_toml_text(file)?;
         toml::from_str(&text).map_err(|error| {
             // The whole error would quote a line, and the file may be a secret key.
             let before = error
@@ -133,31 +133,28 @@ impl fmt::Display for MemberLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [FeedLine { key, quota, .. }] = &self.feed;
         write!(f, "{}={}={key}", self.id, self.address)?;
-        let keys = [
-            ("governance", self.governance_key),
-            ("recovery", self.recovery_key),
-        ];
-        let keys = keys.map(|(name, key)| (name, key.map(|key| key.to_string())));
-        let quota = quota
-            .as_ref()
-            .map_or_else(|| "none".to_owned(), ToString::to_string);
-        let texts = [
+        for (name, text) in [
             ("name", &self.name),
             ("group", &self.group),
             ("contact", &self.contact),
             ("borrower_contact", &self.borrower_contact),
-        ];
-        let texts = texts.map(|(name, text)| (name, text.clone()));
-        for (name, value) in texts
-            .into_iter()
-            .chain(keys)
-            .chain([("quota", Some(quota))])
-        {
-            if let Some(value) = value {
-                write!(f, ",{name}={value}")?;
+        ] {
+            if let Some(text) = text {
+                write!(f, ",{name}={text}")?;
             }
         }
-        Ok(())
+        for (name, key) in [
+            ("governance", self.governance_key),
+            ("recovery", self.recovery_key),
+        ] {
+            if let Some(key) = key {
+                write!(f, ",{name}={key}")?;
+            }
+        }
+        match quota {
+            Some(quota) => write!(f, ",quota={quota}"),
+            None => f.write_str(",quota=none"),
+        }
     }
 }
 

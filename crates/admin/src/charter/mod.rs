@@ -27,7 +27,7 @@ pub use counter::{read_key_check, table_of};
 pub use draft_check::{check_draft, check_received_draft};
 pub use draft_name::{DraftName, HashPrefix};
 pub use edit::{NextDocument, inline, is_deliberate_end, last_item, quota_item};
-pub use feed_version::with_feed;
+pub use feed_version::{last_head, with_feed};
 pub use first::FirstCharter;
 pub use hints::with_hints;
 pub use late::{check_counter_date, check_date, late_option, warn_if_late};

@@ -4,6 +4,7 @@
 use interlock_record::{IdType, Reason, Time};
 use interlock_rules::charter::Charter;
 use interlock_rules::policy::Policy;
+use itertools::Itertools as _;
 
 use super::schedule::scheduled;
 use super::warnings::policies_differ;
@@ -21,29 +22,27 @@ const FLAGS_ONLY: &str =
 /// # Errors
 /// When the policy is incomplete.
 pub fn check_complete(name: &str, policy: &Policy) -> Result<(), Failure> {
-    let ceilings: Vec<String> = SHARED_ID_TYPES
+    let ceilings = SHARED_ID_TYPES
         .iter()
         .filter(|id_type| !policy.id_type_ceilings.contains_key(id_type))
         .map(|id_type| format!("[id_type.{id_type}]"))
-        .collect();
-    let reasons: Vec<String> = Reason::ALL
+        .join(", ");
+    let reasons = Reason::ALL
         .iter()
         .filter(|reason| u64::from(reason.since_rules()) <= policy.version)
         .filter(|reason| !policy.reasons.contains_key(reason))
         .map(|reason| format!("[reason.{reason}]"))
-        .collect();
+        .join(", ");
 
     let mut missing = Vec::new();
     if !ceilings.is_empty() {
         missing.push(format!(
-            "{}: without a ceiling, flags can lock the next person who uses that identifier",
-            ceilings.join(", ")
+            "{ceilings}: without a ceiling, flags can lock the next person who uses that identifier"
         ));
     }
     if !reasons.is_empty() {
         missing.push(format!(
-            "{}: a flag for an undefined reason never expires",
-            reasons.join(", ")
+            "{reasons}: a flag for an undefined reason never expires"
         ));
     }
     if missing.is_empty() {

@@ -8,6 +8,7 @@ use interlock_client::{Client, KnownRules};
 use interlock_record::{ConsortiumId, MemberId};
 use interlock_rules::charter::Charter;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::counter;
@@ -19,7 +20,7 @@ use crate::wording::or_dash;
 const SMALL_LETTERS_FROM: u32 = 2;
 
 /// A version that raises `rules`, and who can follow it.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct NewerRules {
     from: u32,
     to: u32,
@@ -69,35 +70,23 @@ impl NewerRules {
             return None;
         }
 
-        let answer = ask()
-            .await
-            .map_err(|failure| failure.to_string())
-            .and_then(|known| {
-                let is_other = consortium.is_some_and(|id| known.members.consortium != id.0);
-                if is_other {
-                    Err("the node belongs to another consortium".to_owned())
-                } else {
-                    Ok(known)
-                }
-            });
-        let (known, counter_problems, not_asked) = match answer {
-            Ok(known) => (
-                known.members.newest,
-                counter::problems(next, &known.status),
-                None,
-            ),
-            Err(why) => (BTreeMap::new(), Vec::new(), Some(why)),
-        };
-
         let mut this = Self {
             from: previous.rules,
             to: next.rules,
             effective_from: next.effective_from.map(LocalTime),
-            outdated: BTreeMap::new(),
-            unheard: Vec::new(),
-            not_asked,
-            counter_problems,
+            ..Self::default()
         };
+        let mut known = BTreeMap::new();
+        match ask().await {
+            Err(failure) => this.not_asked = Some(failure.to_string()),
+            Ok(support) if consortium.is_some_and(|id| support.members.consortium != id.0) => {
+                this.not_asked = Some("the node belongs to another consortium".to_owned());
+            }
+            Ok(support) => {
+                known = support.members.newest;
+                this.counter_problems = counter::problems(next, &support.status);
+            }
+        }
         for member in next
             .members
             .keys()
@@ -137,17 +126,17 @@ impl NewerRules {
     fn left_behind(&self) -> Vec<String> {
         let mut parts = Vec::new();
         if !self.outdated.is_empty() {
-            let members = self.outdated.iter();
-            let members: Vec<String> = members
-                .map(|(member, newest)| format!("{member} (up to {newest})"))
-                .collect();
+            let mut members = self
+                .outdated
+                .iter()
+                .map(|(member, newest)| format!("{member} (up to {newest})"));
             parts.push(format!(
                 "these members' programs do not know them: {}",
                 members.join(", ")
             ));
         }
         if !self.unheard.is_empty() {
-            let members: Vec<&str> = self.unheard.iter().map(MemberId::as_str).collect();
+            let mut members = self.unheard.iter();
             let why = self.not_asked.as_deref();
             let why = why.unwrap_or("the node has not heard them since its start");
             parts.push(format!(
@@ -173,7 +162,7 @@ impl fmt::Display for NewerRules {
             writeln!(
                 f,
                 "devices: from {} on, an identifier that is a UUID or hexadecimal counts in small letters. If you write some in capitals, raise live flags on them again after that, and import customers with such devices again",
-                or_dash(self.effective_from.as_ref())
+                or_dash(self.effective_from)
             )?;
         }
         Ok(())

@@ -118,10 +118,9 @@ pub fn superseding(
 /// The displaced versions whose epochs a draft with this pepper should skip. Stored loans, and
 /// some stored customers, record only the epoch of their tags.
 fn with_displaced_peppers(known: &CharterFile, pepper_check: Digest) -> Vec<&Charter> {
-    let CharterFile::Chain(chain) = known else {
+    let Some(charters) = known.charters() else {
         return Vec::new();
     };
-    let charters = &chain.charters;
     charters
         .discarded()
         .iter()

@@ -3,6 +3,7 @@
 use anyhow::Context as _;
 use interlock_client::{Client, Error};
 use interlock_rules::charter::{Charter, CharterSignature};
+use itertools::Itertools as _;
 
 use super::draft_name::{DraftName, HashPrefix};
 use super::open_drafts::{OpenDraft, OpenDrafts};
@@ -82,20 +83,17 @@ impl SignedDraft {
 
     /// An applied draft is no longer listed, but the command must be safe to repeat.
     fn already_applied(chain: &Chain, prefix: &HashPrefix) -> Option<Self> {
-        let mut matching = chain
+        let matching = chain
             .charters
             .known()
             .filter(|it| prefix.matches(&it.id().to_string()));
-        let charter = matching.next()?;
-        if matching.next().is_some() {
-            return None;
-        }
+        let charter = matching.exactly_one().ok()?;
 
         let signed = chain.signed.iter().find(|it| it.document == charter.text)?;
-        let signatures = signed.signatures.clone();
+
         Some(Self {
             charter: Charter::clone(charter),
-            signatures,
+            signatures: signed.signatures.clone(),
             proposer: None,
         })
     }

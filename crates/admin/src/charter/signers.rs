@@ -6,7 +6,6 @@ use std::fmt;
 
 use interlock_record::MemberId;
 use interlock_rules::charter::Charter;
-use toml_edit::value;
 
 use super::edit::NextDocument;
 use super::member::MemberLine;
@@ -59,16 +58,15 @@ pub fn needed(previous: &Charter, next: &Charter) -> String {
 /// When the members would have to refuse it.
 pub fn with_member(previous: &Charter, member: &MemberLine) -> anyhow::Result<Charter> {
     let mut next = NextDocument::after(previous)?;
-    let now = now().to_string();
-    next.set("issued_at", value(now.as_str()));
-    next.set("effective_from", value(now));
+    let now = now();
+    next.set_dates(now, now);
     next.add_member(member)?;
     // The members will have to raise a fixed quorum that is no longer a majority.
     let mut groups = previous.groups();
     groups.insert(member.group.as_deref().unwrap_or(member.id.as_str()));
     let majority = i64::try_from(groups.len() / 2 + 1)?;
     if i64::from(previous.quorum) < majority {
-        next.set("quorum", value(majority));
+        next.set("quorum", majority);
     }
     Charter::parse("the charter", &next.text()).map_err(|error| {
         Failure::bad_input(format!(

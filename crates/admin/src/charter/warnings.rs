@@ -20,9 +20,9 @@ pub fn warn_of_other_versions(known: &CharterFile, next: &Charter, say: Say) {
     warn_of_interim_policies(known, next, say);
     note_counter(known.newest(), next, say);
     warn_of_departures(known.newest(), next, say);
-    if let CharterFile::Chain(chain) = known {
-        note_brought_forward(&chain.charters, next, say);
-        warn_of_discarded(&chain.charters, next, say);
+    if let Some(charters) = known.charters() {
+        note_brought_forward(charters, next, say);
+        warn_of_discarded(charters, next, say);
     }
 }
 
@@ -220,7 +220,7 @@ pub fn note_default_date(previous: &Charter, next: &Charter, say: Say) {
     if policies_differ(previous, next) {
         say(&format!(
             "note: the policy takes effect at {}, and applying it later revises past decisions. If the vote needs longer, withdraw the draft, and propose it with --effective-from",
-            or_dash(next.effective_from.map(LocalTime).as_ref())
+            or_dash(next.effective_from.map(LocalTime))
         ));
     }
 }

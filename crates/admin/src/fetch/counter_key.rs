@@ -14,8 +14,7 @@ use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::{ask_for, save, signer};
-use crate::config_edit::bad_input;
-use crate::exit::Failure;
+use crate::exit::{Failure, bad_input};
 use crate::secret::Secret;
 use crate::wording::Say;
 
@@ -47,8 +46,8 @@ impl CounterKeyFetch {
     /// # Errors
     /// When the charter names no counter, another key is in its place, or a file cannot be used.
     pub fn prepare(path: &Path, out: Option<&Path>) -> anyhow::Result<Self> {
-        let config = Config::load(path).map_err(|error| bad_input(&error))?;
-        let charters = config.known_charters().map_err(|error| bad_input(&error))?;
+        let config = Config::load(path).map_err(bad_input)?;
+        let charters = config.known_charters().map_err(bad_input)?;
         let key_check = charters.counter().map(|it| it.key_check).ok_or_else(|| {
             Failure::bad_input(format!(
                 "charter version {} names no counter, and members send only a key that the charter names",
@@ -58,7 +57,7 @@ impl CounterKeyFetch {
 
         let file = out.map_or_else(|| key_file(&config, path), Path::to_owned);
         let signer = if file.exists() {
-            let held = secret(&file, config.secret_access()).map_err(|error| bad_input(&error))?;
+            let held = secret(&file, config.secret_access()).map_err(bad_input)?;
             if CounterKey::new(&held).check() != key_check {
                 let name = file.display();
                 let why = format!("{name} is not the key that the charter names: move it away");
@@ -66,7 +65,7 @@ impl CounterKeyFetch {
             }
             None
         } else {
-            Some(signer(&config).map_err(|error| bad_input(&error))?)
+            Some(signer(&config).map_err(bad_input)?)
         };
         let peppers = config.pepper_files(charters.chain()[0].pepper_epoch)?;
         let like = peppers

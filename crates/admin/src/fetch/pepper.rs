@@ -16,8 +16,8 @@ use serde::Serialize;
 use zeroize::Zeroizing;
 
 use super::{ask_for, save, signer};
-use crate::config_edit::{bad_input, set_peppers};
-use crate::exit::Failure;
+use crate::config_edit::set_peppers;
+use crate::exit::{Failure, bad_input};
 use crate::secret::Secret;
 use crate::wording::Say;
 
@@ -62,15 +62,14 @@ impl<'a> PepperFetch<'a> {
     ///
     /// # Errors
     /// When the configuration, the charter, a pepper or the feed key cannot be used.
-    pub fn prepare(path: &'a Path, out: Option<&'a Path>) -> Result<Self, Failure> {
-        let bad_input = |error| bad_input(&error);
+    pub fn prepare(path: &'a Path, out: Option<&'a Path>) -> anyhow::Result<Self> {
         let config = Config::load(path).map_err(bad_input)?;
         let is_overridden = config
             .variables
             .iter()
             .any(|it| it.starts_with("INTERLOCK__PEPPER"));
         if is_overridden && out.is_none() {
-            return Err(Failure::usage("the environment sets `pepper`: use --out"));
+            return Err(Failure::usage("the environment sets `pepper`: use --out").into());
         }
 
         let charters = config.known_charters().map_err(bad_input)?;
@@ -109,7 +108,7 @@ impl<'a> PepperFetch<'a> {
             }
         }
 
-        let (added, missing): (Vec<&MissingPepper>, Vec<&MissingPepper>) =
+        let (added, missing): (Vec<_>, Vec<_>) =
             self.wanted.iter().partition(|it| it.file.exists());
         let fetched = FetchedPeppers {
             charter_version: self.charters.newest().version,

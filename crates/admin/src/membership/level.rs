@@ -99,12 +99,8 @@ impl fmt::Display for Level {
         if !self.has_all() {
             write!(
                 f,
-                "catches up: it lacks {}",
-                counted(self.records_behind, "record")
-            )?;
-            write!(
-                f,
-                " and the content of {}",
+                "catches up: it lacks {} and the content of {}",
+                counted(self.records_behind, "record"),
                 counted(self.missing_statements, "statement")
             )?;
         } else if self.is_isolated() {

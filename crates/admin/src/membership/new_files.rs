@@ -1,12 +1,12 @@
 //! Files and directories that are made together: all of them, or none.
 
 use std::fs;
-use std::os::unix::fs::DirBuilderExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 
-use super::owner::{Owner, is_roots};
+use super::owner::Owner;
 
 /// The mode of a directory that only its owner can read.
 const OWNER_ONLY: u32 = 0o700;
@@ -35,7 +35,7 @@ impl NewFiles {
         if let Ok(metadata) = path.metadata()
             && metadata.is_dir()
         {
-            if self.owner.is_some() && is_roots(&metadata) {
+            if self.owner.is_some() && metadata.uid() == 0 {
                 self.taken_over.push(path.to_owned());
             }
             return Ok(());

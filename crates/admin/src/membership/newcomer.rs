@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
-use interlock_node::custody::key_file::KeyFile;
 use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
 use interlock_node_transport::connection::Tcp;
-use interlock_record::{FeedId, FeedNumber, Signer, SigningKey};
+use interlock_record::{FeedId, FeedNumber, Signer};
 use interlock_rules::charter::SignedCharter;
+use itertools::Itertools as _;
 
 use super::files::NodeFiles;
 use super::level::level;
@@ -18,11 +18,11 @@ use super::request::JoinRequest;
 use super::step::Step;
 use crate::chain::{Chain, CharterFile, write_charters};
 use crate::charter::{must_sign_beside, with_member};
-use crate::config_edit::{bad_input, replace_owned_like};
-use crate::exit::Failure;
+use crate::config_edit::replace_owned_like;
+use crate::exit::{Failure, bad_input};
 use crate::fetch::counter_key::{fetch_counter_key, key_file};
 use crate::manual;
-use crate::secret::write_secret;
+use crate::secret::{read_public_half, write_secret};
 use crate::times::LocalTime;
 use crate::wording::{Say, Word, printable, quoted};
 
@@ -41,7 +41,7 @@ impl<'a> Newcomer<'a> {
     /// # Errors
     /// When either is missing or invalid.
     pub fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
-        let config = Config::load(&files.config()).map_err(|error| bad_input(&error))?;
+        let config = Config::load(&files.config()).map_err(bad_input)?;
         let feed = FeedId {
             member: config.member,
             number: FeedNumber(config.feed),
@@ -82,10 +82,7 @@ impl<'a> Newcomer<'a> {
             return Ok(None);
         }
         self.check_key()?;
-        self.config
-            .joining_signer()
-            .map(Some)
-            .map_err(|error| bad_input(&error).into())
+        self.config.joining_signer().map(Some).map_err(bad_input)
     }
 
     /// Takes the next step that can be taken; else says what is missing.
@@ -168,20 +165,11 @@ impl<'a> Newcomer<'a> {
             known: chain,
             ..self
         };
-        Ok(Ok(match here.running(member, word).await? {
-            Step::Joined {
-                member,
-                config,
-                files,
-                ..
-            } => Step::Joined {
-                member,
-                config,
-                files,
-                is_new: true,
-            },
-            step => step,
-        }))
+        let mut step = here.running(member, word).await?;
+        if let Step::Joined { is_new, .. } = &mut step {
+            *is_new = true;
+        }
+        Ok(Ok(step))
     }
 
     /// Says what the node still needs for the charter's counter.
@@ -245,12 +233,7 @@ impl<'a> Newcomer<'a> {
         let feed = self.feed;
         let named = self.known.charters.feed(feed);
         if path.exists() {
-            let has = match KeyFile::read(path, self.config.secret_access())
-                .map_err(|error| bad_input(&error))?
-            {
-                KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
-                KeyFile::Encrypted(key) => key.public(),
-            };
+            let has = read_public_half(path, self.config.secret_access())?;
             if named.is_none_or(|named| named.key == has) {
                 return Ok(());
             }
@@ -283,16 +266,15 @@ impl<'a> Newcomer<'a> {
 
     /// Why no member has answered, and who has to do what.
     fn not_yet(&self, member: &str, failed: &[NoAnswer]) -> String {
-        let refused: Vec<String> = failed
+        let refused = failed
             .iter()
             .filter(|it| it.is_refusal)
-            .map(|it| it.member.to_string())
-            .collect();
+            .map(|it| it.member)
+            .join(", ");
         if refused.is_empty() {
-            let reasons: Vec<String> = failed
+            let mut reasons = failed
                 .iter()
-                .map(|it| format!("{}: {}", it.member, printable(&it.why)))
-                .collect();
+                .map(|it| format!("{}: {}", it.member, printable(&it.why)));
             return format!("no member answers ({})", reasons.join("; "));
         }
         let request = self.files.request(member);
@@ -301,13 +283,12 @@ impl<'a> Newcomer<'a> {
         let others = next
             .ok()
             .and_then(|next| must_sign_beside(&next, self.feed.member));
-        let signs = others.map_or_else(String::new, |others| {
+        let signs = others.map_or_default(|others| {
             let sign = self.files.sign_command(member);
             format!(" ({member} too, unless there are more members by now than {others}: {sign})")
         });
         format!(
-            "{member} is no member yet for {}: somebody proposes it (interlock charter propose --join {member}.join), a quorum signs{signs}, and one applies the version",
-            refused.join(", ")
+            "{member} is no member yet for {refused}: somebody proposes it (interlock charter propose --join {member}.join), a quorum signs{signs}, and one applies the version"
         )
     }
 }

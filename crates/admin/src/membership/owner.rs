@@ -1,7 +1,6 @@
 //! To whom a node's files belong. What root makes for a node is for the user as whom the node runs.
 
-use std::fs::Metadata;
-use std::os::unix::fs::{MetadataExt as _, lchown};
+use std::os::unix::fs::lchown;
 use std::path::Path;
 
 use anyhow::Context as _;
@@ -49,9 +48,4 @@ impl Owner {
         lchown(path, Some(self.user), Some(self.group))
             .with_context(|| format!("cannot give {} to the node's user", path.display()))
     }
-}
-
-/// Whether something belongs to root.
-pub(super) fn is_roots(metadata: &Metadata) -> bool {
-    metadata.uid() == 0
 }

@@ -11,7 +11,7 @@ use super::step::Step;
 use crate::chain::{Chain, write_charters};
 use crate::charter::{MemberLine, must_sign_beside, with_member};
 use crate::exit::Failure;
-use crate::file::{read_text, within_toml_limits};
+use crate::file::read_toml_text;
 use crate::secret::write_public;
 
 /// A file that a new member gives to the others.
@@ -64,7 +64,7 @@ impl JoinRequest {
     /// When it is no request, or one for another consortium.
     pub fn read(file: &Path, consortium: Option<ConsortiumId>) -> anyhow::Result<Self> {
         let name = file.display();
-        let text = within_toml_limits(file, read_text(file)?)?;
+        let text = read_toml_text(file)?;
         let request: Self = toml::from_str(&text).map_err(|error| {
             Failure::bad_input(format!(
                 "{name}: expected what `interlock join` wrote: {error}"

@@ -9,16 +9,18 @@ use interlock_client::Client;
 use interlock_node::Config;
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_node::custody::passphrase::PassphraseSource;
-use interlock_record::{FeedId, PublicKey, SigningKey};
+use interlock_record::{FeedId, PublicKey};
 use serde::{Deserialize, Serialize};
 use toml_edit::DocumentMut;
 
 use crate::chain::{Chain, CharterFile, write_charters};
-use crate::config_edit::{bad_input, relative_to, replace, set};
+use crate::config_edit::{relative_to, replace, set};
 use crate::connection::node_of;
-use crate::exit::{Exit, Failure};
+use crate::exit::{Exit, Failure, bad_input};
 use crate::file::read_toml_text;
-use crate::secret::{fill_random, new_secret, write_encrypted, write_public, write_secret};
+use crate::secret::{
+    fill_random, new_secret, read_public_half, write_encrypted, write_public, write_secret,
+};
 
 /// The rotation in progress.
 #[derive(Debug, Serialize, Deserialize)]
@@ -41,8 +43,8 @@ impl Files {
     ///
     /// # Errors
     /// When it is invalid.
-    pub fn load(path: PathBuf) -> Result<Self, Failure> {
-        let config = Config::load(&path).map_err(|error| bad_input(&error))?;
+    pub fn load(path: PathBuf) -> anyhow::Result<Self> {
+        let config = Config::load(&path).map_err(bad_input)?;
         Ok(Self { path, config })
     }
 
@@ -100,38 +102,33 @@ impl Files {
                 "a signer holds the key: generate the new one there, and pass --public-key",
             )
         })?;
-        let read = |path: &Path| {
-            KeyFile::read(path, self.config.secret_access()).map_err(|error| bad_input(&error))
-        };
+        let access = self.config.secret_access();
 
         let path = old.with_file_name(format!("feed.{feed}.key"));
         if !path.try_exists()? {
             let seed = new_secret()?;
-            replace(&path, old, |new| match read(old)? {
-                KeyFile::Plain(_) => write_secret(new, &seed),
-                KeyFile::Encrypted(key) => {
-                    let source = PassphraseSource::try_from(self.config.passphrase.clone())?;
-                    let passphrase = source
-                        .get(self.config.secret_access())
-                        .map_err(|error| bad_input(&error))?;
-                    // A mistyped passphrase would make the new key unusable.
-                    key.open(&passphrase)
-                        .with_context(|| old.display().to_string())?;
+            replace(&path, old, |new| {
+                match KeyFile::read(old, access).map_err(bad_input)? {
+                    KeyFile::Plain(_) => write_secret(new, &seed),
+                    KeyFile::Encrypted(key) => {
+                        let source = PassphraseSource::try_from(self.config.passphrase.clone())?;
+                        let passphrase = source.get(access).map_err(bad_input)?;
+                        // A mistyped passphrase would make the new key unusable.
+                        key.open(&passphrase)
+                            .with_context(|| old.display().to_string())?;
 
-                    let mut random = [0; 40];
-                    fill_random(&mut random)?;
-                    write_encrypted(
-                        new,
-                        &EncryptedKey::seal(&seed, &passphrase, key.cost(), random)?,
-                    )
+                        let mut random = [0; 40];
+                        fill_random(&mut random)?;
+                        write_encrypted(
+                            new,
+                            &EncryptedKey::seal(&seed, &passphrase, key.cost(), random)?,
+                        )
+                    }
                 }
             })?;
         }
 
-        let public_key = match read(&path)? {
-            KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
-            KeyFile::Encrypted(key) => key.public(),
-        };
+        let public_key = read_public_half(&path, access)?;
         Ok((public_key, Some(self.relative(&path))))
     }
 
@@ -170,7 +167,7 @@ impl Files {
                 .into());
             }
             match config.problems().into_iter().next() {
-                Some(it) => Err(bad_input(&it.error.context("the node would not start")).into()),
+                Some(it) => Err(bad_input(it.error.context("the node would not start"))),
                 None => Ok(()),
             }
         })

@@ -5,8 +5,8 @@ mod step;
 
 use anyhow::Context as _;
 use interlock_client::{Client, Remarks};
-use interlock_record::{FeedId, FeedNumber, PublicKey, RecordId};
-use interlock_rules::charter::{Charter, Feed, LastHead};
+use interlock_record::{FeedId, FeedNumber, PublicKey};
+use interlock_rules::charter::{Charter, Feed};
 use interlock_wire::v1;
 
 pub use self::files::Files;
@@ -14,7 +14,7 @@ use self::files::Plan;
 pub use self::step::Progress;
 use self::step::{ClusterSwitch, Draft, Step};
 use crate::chain::{Chain, CharterFile};
-use crate::charter::{needed, with_feed};
+use crate::charter::{last_head, needed, with_feed};
 use crate::exit::{Exit, Failure};
 use crate::public_key;
 use crate::times::{LocalTime, Moment};
@@ -185,7 +185,7 @@ impl Rotation {
             Step::Done
         } else if self.status.not_signing.is_empty() {
             let feed = Feed {
-                last: Some(self.head(old)),
+                last: Some(last_head(&self.status.frontier, old)),
                 ..old_feed.clone()
             };
             Step::RetireFeed(self.draft(old, &feed)?)
@@ -279,15 +279,6 @@ impl Rotation {
             "warning: after a restart, writes need a quorum of groups; {reason}"
         ));
         Ok(None)
-    }
-
-    fn head(&self, feed: FeedId) -> LastHead {
-        let mut heads = self.status.frontier.iter();
-        let head = heads.find(|it| it.member == feed.member.as_str() && it.feed == feed.number.0);
-        LastHead {
-            sequence: head.map_or(0, |it| it.sequence),
-            id: head.and_then(|it| RecordId::from_slice(&it.head)),
-        }
     }
 
     /// Writes the next version. A draft that is still right is kept: it may have been signed.

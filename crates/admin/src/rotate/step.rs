@@ -71,18 +71,12 @@ impl fmt::Display for Progress {
             config,
         } = self;
 
-        if let Some(cluster) = cluster {
-            writeln!(
+        match step {
+            _ if let Some(cluster) = cluster => writeln!(
                 f,
                 "step 2 of 3: switch every node of the cluster to {new}.\n{cluster}"
-            )?;
-            return write!(
-                f,
-                "  then continue:\n    interlock key rotate --config {config}"
-            );
-        }
+            ),
 
-        match step {
             Step::AddFeed(draft) => {
                 writeln!(
                     f,

@@ -13,12 +13,14 @@ use std::time::Duration;
 use anyhow::{Context as _, anyhow};
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use interlock_client::Client;
+use interlock_client::{Client, Error};
 use interlock_i18n::Language;
 use interlock_node::Config;
 use interlock_node_transport::config::{ConfigFile, Environment};
 use interlock_record::Span;
 use interlock_wire::{timestamp, v1};
+use itertools::Itertools as _;
+use serde::Serialize;
 use serde_json::Value;
 
 use crate::clock::now;
@@ -60,8 +62,8 @@ impl Bundle {
             bundle.add("configuration.toml", configuration(path));
             match node_of(&config).await? {
                 Some(node) => {
-                    bundle.add("status.json", status(&node).await);
-                    bundle.add("peers.json", peers(&node).await);
+                    bundle.add("status.json", json(node.status().await));
+                    bundle.add("peers.json", json(node.peers().await));
                     bundle.add("journal.txt", journal(&node, since).await);
                 }
                 None => bundle.add("status.json", Err(anyhow!("no node answers here"))),
@@ -114,10 +116,9 @@ impl Bundle {
 
 async fn findings(config: &Path) -> anyhow::Result<String> {
     let (findings, _) = examine(config).await?;
-    let lines: Vec<String> = findings
+    let mut lines = findings
         .into_iter()
-        .map(|finding| finding.redact().text(Language::English))
-        .collect();
+        .map(|finding| finding.redact().text(Language::English));
     Ok(lines.join("\n") + "\n")
 }
 
@@ -150,23 +151,13 @@ fn system(version: &str) -> String {
         "/proc/meminfo",
     ] {
         let found = std::fs::read_to_string(file).unwrap_or_default();
-        let _ = writeln!(
-            text,
-            "\n{file}\n{}",
-            found.lines().take(10).collect::<Vec<_>>().join("\n")
-        );
+        let _ = writeln!(text, "\n{file}\n{}", found.lines().take(10).join("\n"));
     }
     text
 }
 
-async fn status(node: &Client) -> anyhow::Result<String> {
-    let status = node.status().await?;
-    Ok(serde_json::to_string_pretty(&status)?)
-}
-
-async fn peers(node: &Client) -> anyhow::Result<String> {
-    let peers = node.peers().await?;
-    Ok(serde_json::to_string_pretty(&peers)?)
+fn json(response: Result<impl Serialize, Error>) -> anyhow::Result<String> {
+    Ok(serde_json::to_string_pretty(&response?)?)
 }
 
 /// How long an id is, or a tag: only its first digits are shown.

@@ -4,6 +4,7 @@ use std::fmt::{self, Display};
 
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::printable;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::exit::say;
@@ -61,11 +62,12 @@ pub(crate) async fn send_each<T: Serialize + Display>(
         results: Vec::new(),
     };
     for item in items {
-        let row = if report.has(ItemResult::Unconfirmed) {
-            Row::new(item, ItemResult::NotSent, None, String::new())
+        let sent = if report.has(ItemResult::Unconfirmed) {
+            None
         } else {
-            Row::of(item, send(item).await)
+            Some(send(item).await)
         };
+        let row = Row::of(item, sent);
 
         // Whoever interrupts the command must see how far it got.
         if !output.is_json() {
@@ -82,27 +84,26 @@ pub(crate) async fn send_each<T: Serialize + Display>(
 }
 
 impl<'a, T> Row<'a, T> {
-    const fn new(item: &'a T, result: ItemResult, request: Option<u64>, detail: String) -> Self {
+    /// `sent` is `None` for an item that was not sent.
+    fn of(item: &'a T, sent: Option<Result<Sent, Failure>>) -> Self {
+        let (result, request, detail) = match sent {
+            None => (ItemResult::NotSent, None, String::new()),
+            Some(Ok(Sent::Done(detail))) => (ItemResult::Done, None, detail),
+            Some(Ok(Sent::Pending(id))) => (ItemResult::Pending, Some(id), String::new()),
+            Some(Ok(Sent::AlreadyPending(id))) => {
+                let detail = "that request keeps its own answer".to_owned();
+                (ItemResult::AlreadyPending, Some(id), detail)
+            }
+            Some(Err(failure)) if failure.exit() == Exit::Unreachable => {
+                (ItemResult::Unconfirmed, None, failure.to_string())
+            }
+            Some(Err(failure)) => (ItemResult::Refused, None, failure.to_string()),
+        };
         Self {
             item,
             result,
             request,
             detail,
-        }
-    }
-
-    fn of(item: &'a T, sent: Result<Sent, Failure>) -> Self {
-        match sent {
-            Ok(Sent::Done(detail)) => Self::new(item, ItemResult::Done, None, detail),
-            Ok(Sent::Pending(id)) => Self::new(item, ItemResult::Pending, Some(id), String::new()),
-            Ok(Sent::AlreadyPending(id)) => {
-                let detail = "that request keeps its own answer".to_owned();
-                Self::new(item, ItemResult::AlreadyPending, Some(id), detail)
-            }
-            Err(failure) if failure.exit() == Exit::Unreachable => {
-                Self::new(item, ItemResult::Unconfirmed, None, failure.to_string())
-            }
-            Err(failure) => Self::new(item, ItemResult::Refused, None, failure.to_string()),
         }
     }
 }
@@ -123,12 +124,10 @@ impl<T> Report<'_, T> {
 
     /// Says what is left to do.
     fn advise(&self) {
-        let requests = self.results.iter().filter_map(|it| it.request);
-        let requests: Vec<_> = requests.map(|id| id.to_string()).collect();
+        let requests = self.results.iter().filter_map(|it| it.request).join(" ");
         if !requests.is_empty() {
             say(&format!(
-                "not in force yet: a second person runs `interlock review approve {}` [APPROVAL_PENDING]",
-                requests.join(" ")
+                "not in force yet: a second person runs `interlock review approve {requests}` [APPROVAL_PENDING]"
             ));
         }
         if self.has(ItemResult::Unconfirmed) {
@@ -166,15 +165,13 @@ impl<T: Display> Display for Row<'_, T> {
 /// The totals, which follow the rows.
 impl<T> Display for Report<'_, T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut results: Vec<_> = self.results.iter().map(|it| it.result).collect();
-        results.sort_unstable();
-        let totals: Vec<_> = results
-            .chunk_by(PartialEq::eq)
-            .map(|same| format!("{} {}", same.len(), same[0]))
-            .collect();
-        if totals.is_empty() {
+        if self.results.is_empty() {
             return f.write_str("nothing is left to do");
         }
+        let results = self.results.iter().map(|it| it.result).sorted();
+        let mut totals = results
+            .dedup_with_count()
+            .map(|(count, result)| format!("{count} {result}"));
         f.write_str(&totals.join(", "))
     }
 }

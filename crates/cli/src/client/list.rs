@@ -30,7 +30,7 @@ const CASE: Column = Column {
 };
 
 /// How a table on stdin is read.
-#[derive(Debug, Clone, Default, Args)]
+#[derive(Debug, Clone, Default, PartialEq, Args)]
 pub(crate) struct ListArgs {
     /// The title of the column with the identifiers, or its letter as in "column C".
     #[arg(long, value_name = "TITLE", help_heading = HEADING)]
@@ -278,16 +278,7 @@ impl<'a> ListUse<'a> {
 impl ListArgs {
     /// Whether any of the options is given.
     pub(super) fn is_given(&self) -> bool {
-        let Self {
-            column,
-            only,
-            ignore_column,
-            sheet,
-            include_hidden,
-        } = self;
-        column.is_some()
-            || *include_hidden
-            || !(only.is_empty() && ignore_column.is_empty() && sheet.is_empty())
+        *self != Self::default()
     }
 
     fn options(&self) -> ListOptions {

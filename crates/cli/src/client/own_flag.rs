@@ -22,12 +22,9 @@ pub(crate) async fn own_flag(node: &Client, statement: StatementId) -> Result<St
         return Ok("It is no flag of this member.".to_owned());
     };
     let FlagView {
-        reason,
-        subject,
-        case_ref,
-        ..
+        reason, case_ref, ..
     } = &flag;
-    let subject = short(subject);
+    let subject = short(&flag.subject);
     let at = time_or_dash(flag.time);
     Ok(format!(
         "It is a flag of this member: {reason} on {subject}, raised at {at}, case {case_ref:?}."

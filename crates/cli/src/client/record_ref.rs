@@ -5,6 +5,7 @@ use std::str::FromStr;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_record::{StatementId, hex};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 
 use super::NodeArgs;
 
@@ -69,11 +70,8 @@ impl RecordRef {
         }
 
         let problem = if !ids.is_empty() {
-            let ids: Vec<_> = ids.iter().map(|it| hex(it)).collect();
-            format!(
-                "several records begin with {digits}: name one of {}",
-                ids.join(", ")
-            )
+            let ids = ids.iter().map(|it| hex(it)).join(", ");
+            format!("several records begin with {digits}: name one of {ids}")
         } else if borrower.is_some() {
             format!("no record about this borrower begins with {digits}")
         } else if digits.len() < DIGITS_WITHOUT_BORROWER {

@@ -6,6 +6,7 @@ use interlock_admin::exit::Failure;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
 use interlock_record::{Country, IdType, NEWEST_RULES, SubjectTag, normalise};
 use interlock_wire::v1::{self, subject::By};
+use itertools::Itertools as _;
 
 use super::list::{ListArgs, ListUse, Origin};
 
@@ -131,11 +132,9 @@ impl SubjectArgs {
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
     pub(crate) fn looked_up(&self, list: &ListArgs, country: Country) -> anyhow::Result<Subjects> {
-        let Subjects { named, has_refused } = self.read(ListUse::Lookup(list), country)?;
-        Ok(Subjects {
-            named: some(named)?,
-            has_refused,
-        })
+        let mut subjects = self.read(ListUse::Lookup(list), country)?;
+        subjects.named = some(subjects.named)?;
+        Ok(subjects)
     }
 
     /// The country in which to read stdin. The node is asked only if that has identity numbers or phones.
@@ -157,11 +156,9 @@ impl SubjectArgs {
         Ok(node.await?.country().await?)
     }
 
-    fn read(&self, list: ListUse<'_>, country: Country) -> anyhow::Result<Subjects> {
-        let mut named = Vec::new();
-        let mut has_refused = false;
-        let mut stdin_read = false;
-        for (name, id_type, values) in [
+    /// Each option for raw identifiers, with its type and its values.
+    fn by_type(&self) -> [(&str, IdType, &[String]); 7] {
+        [
             ("id-number", IdType::IdNumber, &self.id_number),
             ("phone", IdType::Phone, &self.phone),
             ("bank-card", IdType::BankCard, &self.bank_card),
@@ -173,7 +170,14 @@ impl SubjectArgs {
                 IdType::ResidencePermit,
                 &self.residence_permit,
             ),
-        ] {
+        ]
+    }
+
+    fn read(&self, list: ListUse<'_>, country: Country) -> anyhow::Result<Subjects> {
+        let mut named = Vec::new();
+        let mut has_refused = false;
+        let mut stdin_read = false;
+        for (name, id_type, values) in self.by_type() {
             let mut number = 0_u32;
             let mut add = |value, origin: Option<Origin>, place: Option<String>| {
                 number += 1;
@@ -249,7 +253,7 @@ impl SubjectArgs {
             .windows(2)
             .any(|pair| !is_same_number(&pair[0], &pair[1]))
         {
-            return Err(Failure::usage("expected one subject, got several").into());
+            return Err(several());
         }
         Ok(named)
     }
@@ -260,18 +264,10 @@ impl SubjectArgs {
     /// [`Failure`] also for a list in stdin.
     pub(super) fn without_list(&self) -> anyhow::Result<Vec<Named>> {
         let named = self.any()?;
-        let options = [
-            &self.id_number,
-            &self.phone,
-            &self.bank_card,
-            &self.device,
-            &self.passport,
-            &self.travel_permit,
-            &self.residence_permit,
-        ];
-        let arguments = options.into_iter().map(Vec::len).sum::<usize>() + self.tag.len();
+        let counts = self.by_type().map(|(.., values)| values.len());
+        let arguments = counts.iter().sum::<usize>() + self.tag.len();
         if named.len() > arguments {
-            return Err(Failure::usage("expected one subject, got several").into());
+            return Err(several());
         }
         Ok(named)
     }
@@ -281,11 +277,10 @@ impl SubjectArgs {
     /// # Errors
     /// [`Failure`] also when there is none or more than one.
     pub(crate) fn one(&self) -> anyhow::Result<Named> {
-        let mut named = self.some()?;
-        match named.pop() {
-            Some(one) if named.is_empty() => Ok(one),
-            _ => Err(Failure::usage("expected one subject, got several").into()),
-        }
+        self.some()?
+            .into_iter()
+            .exactly_one()
+            .map_err(|_| several())
     }
 }
 
@@ -308,6 +303,10 @@ fn bare_number(raw: &str) -> String {
         .replace(|c: char| !c.is_alphanumeric(), "")
         .trim_start_matches('0')
         .to_uppercase()
+}
+
+fn several() -> anyhow::Error {
+    Failure::usage("expected one subject, got several").into()
 }
 
 fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {

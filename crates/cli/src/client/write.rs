@@ -50,20 +50,11 @@ impl AttachReason for ReasonArgs {
     }
 }
 
-/// What becomes of flags for which the quota has no room.
+/// What becomes of flags for which the quota has no room. The numbers are those on the wire.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum OverQuota {
-    Hold,
-    Refuse,
-}
-
-impl OverQuota {
-    pub(crate) const fn wire(self) -> i32 {
-        match self {
-            Self::Hold => v1::OverQuota::Hold as i32,
-            Self::Refuse => v1::OverQuota::Refuse as i32,
-        }
-    }
+    Hold = v1::OverQuota::Hold as isize,
+    Refuse = v1::OverQuota::Refuse as isize,
 }
 
 fn key(text: &str) -> Result<String, String> {

@@ -1,6 +1,7 @@
 //! The examples at the end of a command's help, on lines that a terminal shows whole, so that they can be copied.
 
 use clap::Command;
+use itertools::Itertools as _;
 
 /// The longest line: it fits the narrowest terminal that is common.
 const WIDTH: usize = 78;
@@ -23,15 +24,12 @@ fn folded(help: &str, width: usize) -> String {
         // What the source has on several lines is one command.
         Some(examples) => {
             let examples = examples.replace(&format!(" \\\n{INDENT}"), " ");
-            let lines: Vec<String> = examples.lines().map(|line| example(line, width)).collect();
+            let mut lines = examples.lines().map(|line| example(line, width));
             format!("Example:\n{}", lines.join("\n"))
         }
         None => text.to_owned(),
     };
-    help.split("\n\n")
-        .map(paragraph)
-        .collect::<Vec<_>>()
-        .join("\n\n")
+    help.split("\n\n").map(paragraph).join("\n\n")
 }
 
 /// An example, with a backslash at the end of each line but the last. What it says after a `#` goes above it.
@@ -120,7 +118,7 @@ mod tests {
         let joined = examples.replace("\\\n", "");
         let commands = joined.lines().filter(|line| !line.contains("# "));
         commands
-            .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "))
+            .map(|line| line.split_whitespace().join(" "))
             .collect()
     }
 

@@ -22,7 +22,7 @@ use crate::consent::Consent;
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{Render, time_or_dash};
+use crate::view::{Render, time_or_dash, write_next_page};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// After this many polls, the command says why it is still waiting.
@@ -42,7 +42,7 @@ Example:
   interlock imports list --file overdue.xlsx")]
 pub(crate) struct List {
     /// Only the imports of a file with exactly this content.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long)]
     file: Option<PathBuf>,
     #[command(flatten)]
     page: PageArgs,
@@ -197,24 +197,20 @@ impl fmt::Display for Listed {
             ..
         } in &self.imports
         {
-            table.row([
-                id.to_string(),
-                time_or_dash(started.at),
-                file.kind.to_string(),
-                file.name.clone(),
-                state.to_string(),
-                applied.to_string(),
-                started.by.clone(),
-                started.why.clone(),
+            table.add(&[
+                id,
+                &time_or_dash(started.at),
+                &file.kind,
+                &file.name,
+                state,
+                applied,
+                &started.by,
+                &started.why,
             ]);
         }
 
         write!(f, "{table}")?;
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }
 

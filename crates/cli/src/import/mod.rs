@@ -38,7 +38,6 @@ use crate::view::Render as _;
 #[derive(Debug, Args)]
 pub(crate) struct ImportArgs {
     /// The table: CSV, XLSX or XLS, optionally gzipped; - reads stdin.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The map: a TOML file that says what the table's columns and codes mean. Only a table with
     /// Interlock's own titles needs none. The first import in a terminal drafts one for you to confirm.
@@ -72,7 +71,7 @@ pub(crate) struct Summary<'a, C> {
 }
 
 /// A progress bar on stderr, drawn only on a terminal.
-pub(crate) struct Bar(ProgressBar);
+struct Bar(ProgressBar);
 
 impl ImportArgs {
     /// Reads the map, after checking that the output files can be written.
@@ -238,8 +237,14 @@ fn pending(state: &str, approval: u64) -> anyhow::Error {
     Failure::new(Exit::Pending, text).into()
 }
 
+/// A callback that moves a progress bar, and removes it when dropped.
+pub(crate) fn progress_bar() -> impl Fn(Progress) + Sync {
+    let bar = Bar::new();
+    move |progress| bar.show(progress)
+}
+
 impl Bar {
-    pub(crate) fn new() -> Self {
+    fn new() -> Self {
         if !io::stderr().is_terminal() {
             return Self(ProgressBar::hidden());
         }
@@ -247,11 +252,6 @@ impl Bar {
         let bar = ProgressBar::new(1).with_style(style.expect("the template is valid"));
         bar.enable_steady_tick(Duration::from_millis(200));
         Self(bar)
-    }
-
-    /// A callback that moves the bar, and removes it when dropped.
-    pub(crate) fn callback(self) -> impl Fn(Progress) + Sync {
-        move |progress| self.show(progress)
     }
 
     fn show(&self, Progress { stage, done, total }: Progress) {

@@ -6,6 +6,7 @@ use interlock_admin::times::reader_zone;
 use interlock_admin::wording::{counted, printable};
 use interlock_import::{Counts, Input, Measures, Remark, RowOutcome};
 use interlock_tables::{Cause, CauseKind};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::Summary;
@@ -59,23 +60,17 @@ struct ColumnView<'a> {
 pub(super) struct PlanView<'a, C>(pub &'a Summary<'a, C>);
 
 impl<'a, C> Outcome<'a, C> {
-    pub(super) fn of(
-        Summary {
-            input,
-            measures,
-            changes,
-        }: &'a Summary<'a, C>,
-        dry_run: bool,
-    ) -> Self {
+    pub(super) fn of(summary: &'a Summary<'a, C>, dry_run: bool) -> Self {
+        let input = summary.input;
         let rows = input.rows.counts();
         Self {
-            changes,
+            changes: &summary.changes,
             refused: rows.refused,
             dry_run,
             import: input.import_id(),
             rows,
             remarks: input.rows.remarks(),
-            measures: *measures,
+            measures: summary.measures,
             warnings: input.warnings.iter().map(Cause::to_string).collect(),
             file: FileView::of(input),
         }
@@ -249,9 +244,8 @@ pub(crate) fn remarks(input: &Input) -> Vec<String> {
             .take(MAX_NAMED)
             .map(move |line| (remark.sheet, *line, remark.cause))
     });
-    let mut first: Vec<_> = first.collect();
-    first.sort_by_key(|(sheet, line, _)| (*sheet, *line));
-    for (sheet, line, cause) in first.into_iter().take(MAX_NAMED) {
+    let first = first.sorted_by_key(|(sheet, line, _)| (*sheet, *line));
+    for (sheet, line, cause) in first.take(MAX_NAMED) {
         let names_sheet = cause.kind() == CauseKind::OtherSheet;
         let sheet = if names_sheet { None } else { sheet };
         text.push(format!("{}: {}", place(sheet, line), word(cause)));
@@ -276,15 +270,11 @@ pub(crate) fn remarks(input: &Input) -> Vec<String> {
 }
 
 fn also(lines: &[u32]) -> String {
-    let listed: Vec<_> = lines.iter().take(MAX_LINES).map(u32::to_string).collect();
+    let listed = lines.iter().take(MAX_LINES).join(", ");
     match lines.len() {
         0 => String::new(),
-        1 => format!(" (also line {})", listed[0]),
-        2..=MAX_LINES => format!(" (also lines {})", listed.join(", ")),
-        count => format!(
-            " (also lines {} and {} more)",
-            listed.join(", "),
-            count - MAX_LINES
-        ),
+        1 => format!(" (also line {listed})"),
+        2..=MAX_LINES => format!(" (also lines {listed})"),
+        count => format!(" (also lines {listed} and {} more)", count - MAX_LINES),
     }
 }

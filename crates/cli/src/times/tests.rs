@@ -3,14 +3,11 @@ use proptest::prelude::*;
 
 use super::*;
 
-const SINCE: Reading = Reading {
-    duration: Direction::Ago,
-    day: Edge::Beginning,
-};
-const UNTIL: Reading = Reading {
-    duration: Direction::Ahead,
-    day: Edge::End,
-};
+/// What a duration and a day mean.
+type Reading = (Direction, Edge);
+
+const SINCE: Reading = (Direction::Ago, Edge::Beginning);
+const UNTIL: Reading = (Direction::Ahead, Edge::End);
 
 fn time(text: &str) -> Time {
     text.parse().expect(text)
@@ -22,7 +19,7 @@ fn named(name: &str) -> TimeZone {
 
 fn read_in(name: &str, text: &str, reading: Reading) -> Result<String, String> {
     let now = time("2026-12-24T10:00:00Z");
-    let moment = read(text, reading)?.in_zone(&named(name));
+    let moment = read(text, reading.0, reading.1)?.in_zone(&named(name));
     Ok(moment.map_err(|it| it.to_string())?.from(now).to_string())
 }
 
@@ -82,7 +79,7 @@ fn only_a_time_with_its_offset_is_exact() {
         ("2h", false),
         ("+2h", false),
     ] {
-        let moment = read(text, SINCE).expect(text);
+        let moment = since(text).expect(text);
         let found = matches!(moment, TypedTime::Anywhere(Moment::Exact(_)));
         assert_eq!(found, is_exact, "{text}");
     }

@@ -44,13 +44,13 @@ impl Render for Vec<ActivityView> {
             .right(&["LENDERS", "THRESHOLD"])
             .indented(2);
         for rule in self {
-            table.row([
-                rule.measure.to_string(),
-                rule.kind.to_string(),
-                rule.within.to_string(),
-                rule.counted.to_string(),
-                rule.lenders.to_string(),
-                time_or_dash(rule.until),
+            table.add(&[
+                &rule.measure,
+                &rule.kind,
+                &rule.within,
+                &rule.counted,
+                &rule.lenders,
+                &time_or_dash(rule.until),
             ]);
         }
         if table.is_empty() {

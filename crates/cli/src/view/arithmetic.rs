@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_admin::wording::short;
 use interlock_client::view::{Amounts, FlagView, MeasureView, RuleView, TransitionView};
 use interlock_record::Time;
+use itertools::Itertools as _;
 
 use super::{Render, time_or_dash};
 use crate::table::Table;
@@ -20,7 +21,7 @@ impl Render for RuleView {
             issuers,
             peer_permille,
         } = self.missing;
-        let missing: Vec<String> = [
+        let missing = [
             (points, "points"),
             (issuers, "witnesses"),
             (peer_permille, "peers in 1000"),
@@ -28,8 +29,8 @@ impl Render for RuleView {
         .iter()
         .filter(|(count, _)| *count > 0)
         .map(|(count, noun)| format!("{count} {noun}"))
-        .collect();
-        write!(f, "missing {}", missing.join(", "))?;
+        .join(", ");
+        write!(f, "missing {missing}")?;
         if self.kept {
             f.write_str(" (enough to keep it)")
         } else {
@@ -131,16 +132,16 @@ impl Arithmetic<'_> {
         } in self.measures
         {
             for rule in rules {
-                table.row([
-                    measure.to_string(),
-                    sums.points.to_string(),
-                    rule.needs.points.to_string(),
-                    rule.exit_points.to_string(),
-                    sums.issuers.to_string(),
-                    rule.needs.issuers.to_string(),
-                    sums.peer_permille.to_string(),
-                    rule.needs.peer_permille.to_string(),
-                    rule.shown().to_string(),
+                table.add(&[
+                    measure,
+                    &sums.points,
+                    &rule.needs.points,
+                    &rule.exit_points,
+                    &sums.issuers,
+                    &rule.needs.issuers,
+                    &sums.peer_permille,
+                    &rule.needs.peer_permille,
+                    &rule.shown(),
                 ]);
             }
         }
@@ -174,13 +175,7 @@ impl Arithmetic<'_> {
                 1 => because.push("1 application or loan".to_owned()),
                 count => because.push(format!("{count} applications or loans")),
             }
-            table.row([
-                time_or_dash(*at),
-                from.to_string(),
-                to.to_string(),
-                planned.to_owned(),
-                because.join(", "),
-            ]);
+            table.add(&[&time_or_dash(*at), from, to, &planned, &because.join(", ")]);
         }
 
         if table.is_empty() {

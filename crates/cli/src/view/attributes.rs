@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_admin::wording::{counted, or_dash};
 use interlock_client::view::{Attributes, LenderWindow, OverdueWindow};
 use interlock_record::Severity;
 use interlock_wire::v1;
@@ -68,9 +69,7 @@ impl From<v1::Attributes> for Scorecard {
 
 impl Render for Scorecard {
     fn render(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let severity =
-            |it: Option<Severity>| it.map_or_else(|| "-".to_owned(), |it| it.to_string());
-        let history = |partial| if partial { "partial" } else { "complete" }.to_owned();
+        let history = |partial| if partial { "partial" } else { "complete" };
 
         let Self {
             risk_points,
@@ -104,50 +103,44 @@ impl Render for Scorecard {
             "CALENDAR MONTHS",
         ];
         let mut table = Table::new(&titles);
-        let mut row = |what: &str, within: String, lenders: u32, rest: [String; 4]| {
-            let cells = [what.to_owned(), within, lenders.to_string()]
-                .into_iter()
-                .chain(rest);
-            table.row(cells);
-        };
-        let dash = || "-".to_owned();
-
-        row(
-            "overdue",
-            "now".to_owned(),
-            self.overdue_lenders,
-            [dash(), severity(self.worst_severity), dash(), dash()],
-        );
+        let worst = or_dash(self.worst_severity);
+        table.add(&[
+            &"overdue",
+            &"now",
+            &self.overdue_lenders,
+            &"-",
+            &worst,
+            &"-",
+            &"-",
+        ]);
         for Arrears {
             window,
             calendar_months,
         } in &self.overdue
         {
-            let rest = [
-                window.overdue_months.to_string(),
-                severity(window.worst_severity),
-                history(window.partial),
-                calendar_months.to_string(),
-            ];
-            row(
-                "overdue",
-                format!("{} months", window.months),
-                window.lenders,
-                rest,
-            );
+            table.add(&[
+                &"overdue",
+                &format!("{} months", window.months),
+                &window.lenders,
+                &window.overdue_months,
+                &or_dash(window.worst_severity),
+                &history(window.partial),
+                calendar_months,
+            ]);
         }
-
         for (what, windows) in [("applied", &self.applied), ("granted", &self.granted)] {
             for window in windows {
-                row(
-                    what,
-                    interlock_admin::wording::counted(window.days, "day"),
-                    window.lenders,
-                    [dash(), dash(), history(window.partial), dash()],
-                );
+                table.add(&[
+                    &what,
+                    &counted(window.days, "day"),
+                    &window.lenders,
+                    &"-",
+                    &"-",
+                    &history(window.partial),
+                    &"-",
+                ]);
             }
         }
-
         write!(f, "{table}")?;
         if self.activity_unknown {
             f.write_str(

@@ -3,8 +3,7 @@
 use std::fmt;
 
 use interlock_admin::manual;
-use interlock_admin::wording::seconds;
-use interlock_admin::wording::short;
+use interlock_admin::wording::{seconds, short};
 use interlock_client::view::{ClusterNodeView, ClusterView};
 
 use super::Render;
@@ -83,13 +82,13 @@ impl Render for ClusterView {
             .right(&["STEP", "LAST SEEN"])
             .indented(2);
         for node in &self.nodes {
-            table.row([
-                node.name.clone(),
-                role(self, node).to_owned(),
-                node.applied_step.to_string(),
-                format!("{} s ago", seconds(node.last_seen_micros)),
-                node.address.clone(),
-                node.version.clone(),
+            table.add(&[
+                &node.name,
+                &role(self, node),
+                &node.applied_step,
+                &format!("{} s ago", seconds(node.last_seen_micros)),
+                &node.address,
+                &node.version,
             ]);
         }
         if table.is_empty() {

@@ -32,13 +32,13 @@ fn table(open: &OpenDrafts) -> Table {
         "EXPIRES",
     ]);
     for draft in &open.drafts {
-        table.row([
-            short(&draft.hash),
-            draft.version.to_string(),
-            draft.proposer.clone(),
-            draft.signed_by(),
-            draft.state().to_owned(),
-            or_dash(draft.expires_at.as_ref()),
+        table.add(&[
+            &short(&draft.hash),
+            &draft.version,
+            &draft.proposer,
+            &draft.signed_by(),
+            &draft.state(),
+            &or_dash(draft.expires_at),
         ]);
     }
     table

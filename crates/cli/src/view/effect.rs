@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_admin::wording::{people, printable};
 use interlock_client::Error;
 use interlock_client::view::{ChangeView, EffectView, EffectWarningView};
+use itertools::Itertools as _;
 
 use super::{Render, remark};
 
@@ -32,14 +33,7 @@ impl Render for EffectView {
                 "no measure changes"
             })?;
         } else {
-            f.write_str(
-                &self
-                    .measures
-                    .iter()
-                    .map(change)
-                    .collect::<Vec<_>>()
-                    .join(", "),
-            )?;
+            f.write_str(&self.measures.iter().map(change).join(", "))?;
         }
         if let Some(own) = self.own_measure {
             write!(f, " (but our loan system applies {own} itself)")?;

@@ -57,5 +57,14 @@ impl<T: Render> fmt::Display for Shown<'_, T> {
 
 /// A time in the reader's time zone, or a dash.
 pub(crate) fn time_or_dash(at: Option<Time>) -> String {
-    or_dash(at.map(LocalTime).as_ref())
+    or_dash(at.map(LocalTime))
+}
+
+/// Ends a page of a list with the option for the next page, if there is one.
+pub(crate) fn write_next_page(f: &mut fmt::Formatter<'_>, page: &str) -> fmt::Result {
+    if page.is_empty() {
+        Ok(())
+    } else {
+        write!(f, "\nand more: --page {page}")
+    }
 }

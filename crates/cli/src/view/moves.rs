@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use interlock_admin::wording::printable;
 use interlock_client::view::MoveView;
 
 use crate::table::Table;
@@ -18,12 +17,7 @@ pub(crate) fn write_moves(
     let titles = [from, to, "COUNT", "FOR EXAMPLE"];
     let mut table = Table::new(&titles[..columns]).right(&["COUNT"]).indented(2);
     for it in moves.iter().filter(|it| it.from != it.to) {
-        let shown: Vec<String> = it
-            .examples
-            .iter()
-            .take(examples)
-            .map(|it| printable(it))
-            .collect();
+        let shown = &it.examples[..examples.min(it.examples.len())];
         let cells = [
             it.from.to_string(),
             it.to.to_string(),

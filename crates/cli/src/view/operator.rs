@@ -6,6 +6,7 @@ use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, people, printable, short};
 use interlock_client::view::{BrakeView, CounterStatusView, CustomersView, StatusView};
 use interlock_node::custody::peppers::FETCH_ADVICE;
+use itertools::Itertools as _;
 
 use super::{Render, remark, time_or_dash};
 use crate::table::Table;
@@ -43,33 +44,6 @@ impl Render for CounterStatusView {
     }
 }
 
-fn write_signing(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
-    match &status.not_signing {
-        Some(why) => {
-            let why = remark(why, status.not_signing_diagnostic.as_ref());
-            writeln!(f, "signing      no: {why}")?;
-        }
-        None => writeln!(f, "signing      yes")?,
-    }
-    if !status.awaited_members.is_empty() {
-        writeln!(f, "waiting for  {}", status.awaited_members.join(", "))?;
-    }
-    Ok(())
-}
-
-fn write_clock(f: &mut fmt::Formatter<'_>, status: &StatusView) -> fmt::Result {
-    let is_standby = status
-        .cluster
-        .as_ref()
-        .is_some_and(|cluster| !cluster.is_leader);
-    let whose = if is_standby {
-        " (reported by the leader)"
-    } else {
-        ""
-    };
-    writeln!(f, "clock        {}{whose}", status.clock.shown())
-}
-
 fn fmt_missing(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     if status.missing_statements > 0 {
         let source = match status.unavailable_statements {
@@ -96,7 +70,14 @@ impl Render for StatusView {
             short(&self.consortium),
             self.charter_version
         )?;
-        fmt_readiness(self, f)?;
+
+        if let Some(cluster) = &self.cluster {
+            super::cluster::write_summary(cluster, f)?;
+        }
+        if let Some(counter) = &self.counter {
+            writeln!(f, "counter      {}", counter.shown())?;
+        }
+        writeln!(f, "readiness    {}", self.readiness)?;
 
         if self.api_is_open {
             writeln!(
@@ -128,8 +109,28 @@ impl Render for StatusView {
             self.newest_rules,
             time_or_dash(self.started_at)
         )?;
-        write_signing(f, self)?;
-        write_clock(f, self)?;
+
+        match &self.not_signing {
+            Some(why) => {
+                let why = remark(why, self.not_signing_diagnostic.as_ref());
+                writeln!(f, "signing      no: {why}")?;
+            }
+            None => writeln!(f, "signing      yes")?,
+        }
+        if !self.awaited_members.is_empty() {
+            writeln!(f, "waiting for  {}", self.awaited_members.join(", "))?;
+        }
+
+        let is_standby = self
+            .cluster
+            .as_ref()
+            .is_some_and(|cluster| !cluster.is_leader);
+        let whose = if is_standby {
+            " (reported by the leader)"
+        } else {
+            ""
+        };
+        writeln!(f, "clock        {}{whose}", self.clock.shown())?;
 
         writeln!(
             f,
@@ -161,17 +162,17 @@ impl Render for StatusView {
             writeln!(f, "disk         {}", disk.shown())?;
         }
 
-        let subjects: Vec<String> = self
+        let subjects = self
             .subjects
             .iter()
             .rev()
             .filter(|at| at.subjects > 0)
             .map(|at| format!("{} at {}", at.subjects, at.measure))
-            .collect();
+            .join(", ");
         let subjects = if subjects.is_empty() {
-            "none".to_owned()
+            "none"
         } else {
-            subjects.join(", ")
+            &subjects
         };
         write!(f, "subjects     {subjects}")?;
 
@@ -184,26 +185,16 @@ impl Render for StatusView {
             .right(&["FEED", "SEQUENCE"])
             .indented(2);
         for head in &self.frontier {
-            table.row([
-                head.member.clone(),
-                head.feed.to_string(),
-                head.sequence.to_string(),
-                short(&head.head),
-                time_or_dash(head.time),
+            table.add(&[
+                &head.member,
+                &head.feed,
+                &head.sequence,
+                &short(&head.head),
+                &time_or_dash(head.time),
             ]);
         }
         write!(f, "{table}")
     }
-}
-
-fn fmt_readiness(status: &StatusView, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    if let Some(cluster) = &status.cluster {
-        super::cluster::write_summary(cluster, f)?;
-    }
-    if let Some(counter) = &status.counter {
-        writeln!(f, "counter      {}", counter.shown())?;
-    }
-    writeln!(f, "readiness    {}", status.readiness)
 }
 
 /// The lines that come first: somebody has to act on them.

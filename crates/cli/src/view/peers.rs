@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, or_dash, printable};
 use interlock_client::view::{PeerView, PeersView, Withholding};
+use itertools::Itertools as _;
 
 use super::clock::signed_seconds;
 use super::{Render, remark, time_or_dash};
@@ -28,21 +29,21 @@ impl Render for PeersView {
         ];
         let mut table = Table::new(&titles).right(&["BEHIND", "LAG", "REFUSED FRAMES", "RULES"]);
 
-        let yes_no = |yes: bool| if yes { "yes" } else { "no" }.to_owned();
+        let yes_no = |yes: bool| if yes { "yes" } else { "no" };
         for peer in &self.peers {
-            table.row([
-                peer.member.clone(),
-                peer.address.clone(),
-                yes_no(peer.dialled),
-                yes_no(peer.heard),
-                time_or_dash(peer.heard_at),
-                peer.behind_records.to_string(),
-                peer.lag_records.to_string(),
-                peer.refused_frames.to_string(),
-                budget(peer),
-                or_dash(peer.clock_ahead_micros.map(signed_seconds).as_ref()),
-                or_dash(peer.newest_rules.as_ref()),
-                or_dash(last_error(peer).as_ref()),
+            table.add(&[
+                &peer.member,
+                &peer.address,
+                &yes_no(peer.dialled),
+                &yes_no(peer.heard),
+                &time_or_dash(peer.heard_at),
+                &peer.behind_records,
+                &peer.lag_records,
+                &peer.refused_frames,
+                &budget(peer),
+                &or_dash(peer.clock_ahead_micros.map(signed_seconds)),
+                &or_dash(peer.newest_rules),
+                &or_dash(last_error(peer)),
             ]);
         }
         write!(f, "{table}")?;
@@ -118,10 +119,10 @@ fn remarks(peer: &PeerView, rules: u32) -> Vec<String> {
         ));
     }
     if !peer.refused.is_empty() {
-        let refused = peer.refused.iter();
-        let refused: Vec<String> = refused
-            .map(|refusal| format!("{} {}", refusal.count, refusal.reason))
-            .collect();
+        let mut refused = peer
+            .refused
+            .iter()
+            .map(|refusal| format!("{} {}", refusal.count, refusal.reason));
         remarks.push(format!("refused: {}", refused.join(", ")));
     }
 
@@ -132,11 +133,7 @@ fn remarks(peer: &PeerView, rules: u32) -> Vec<String> {
         };
         remarks.push(format!(
             "seems to withhold ({}): lags {} and {} s (of {}), {} undelivered{hidden}",
-            peer.withholds
-                .iter()
-                .map(Withholding::name)
-                .collect::<Vec<_>>()
-                .join(", "),
+            peer.withholds.iter().map(Withholding::name).join(", "),
             counted(peer.lag_records, "record"),
             peer.lag_seconds,
             peer.lag_feed.as_deref().unwrap_or("-"),

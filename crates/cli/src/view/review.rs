@@ -57,9 +57,9 @@ impl Render for LocalActView {
             ..
         } = self;
         let at = time_or_dash(self.at);
-        let until = self.until;
+
         write!(f, "{kind} {measure} by {by} at {at}")?;
-        if let Some(until) = until.map(LocalTime) {
+        if let Some(until) = self.until.map(LocalTime) {
             write!(f, " until {until}")?;
         }
         write!(f, ": {why} (audit {audit})")

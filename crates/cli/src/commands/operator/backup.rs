@@ -1,6 +1,5 @@
 //! `interlock store backup`.
 
-use std::fmt;
 use std::fs::{File, OpenOptions};
 use std::io::{self, ErrorKind, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -69,16 +68,36 @@ impl Backup {
         if !file.take_name(&self.out)? {
             return Err(taken().into());
         }
-        output.result(&Made {
-            file: self.out,
-            sha256: hex(&summary.sha256),
-            bytes: summary.bytes,
-            records: summary.records,
-            statements: summary.statements,
-            erased: summary.erased,
-            rows: summary.rows,
-        })?;
-        Ok(Exit::Done)
+        let BackupSummary {
+            bytes,
+            records,
+            statements,
+            erased,
+            rows,
+            ..
+        } = summary;
+        let sha256 = hex(&summary.sha256);
+        let text = format!(
+            "file        {}\n\
+                 sha256      {sha256}\n\
+                 bytes       {bytes}\n\
+                 records     {records}\n\
+                 statements  {statements}, and {erased} without content (erased ones, applications and loans)\n\
+                 other rows  {rows}",
+            self.out.display()
+        );
+        output.finish_as(
+            &Made {
+                file: self.out,
+                sha256,
+                bytes,
+                records,
+                statements,
+                erased,
+                rows,
+            },
+            text,
+        )
     }
 
     /// Takes the file from the node; what the node says of it.
@@ -139,13 +158,9 @@ impl Unfinished {
         let mut name = out.file_name().unwrap_or_default().to_owned();
         name.push(UNFINISHED);
         let path = out.with_file_name(name);
-        let file = OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .mode(MODE)
-            .open(&path);
+        let file = create_new(&path);
         let hint = match &file {
-            Err(error) if error.kind() == std::io::ErrorKind::AlreadyExists => {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 " (left by a backup that was killed? then remove it)"
             }
             _ => "",
@@ -190,17 +205,21 @@ const RENAMES: [Rename; 3] = [
     take_and_replace,
 ];
 
+fn create_new(path: &Path) -> io::Result<File> {
+    OpenOptions::new()
+        .write(true)
+        .create_new(true)
+        .mode(MODE)
+        .open(path)
+}
+
 fn rename_exclusively(from: &Path, to: &Path) -> io::Result<()> {
     Ok(renameat_with(CWD, from, CWD, to, RenameFlags::NOREPLACE)?)
 }
 
 /// Takes the name with an empty file first, and replaces that.
 fn take_and_replace(from: &Path, to: &Path) -> io::Result<()> {
-    OpenOptions::new()
-        .write(true)
-        .create_new(true)
-        .mode(MODE)
-        .open(to)?;
+    create_new(to)?;
     std::fs::rename(from, to).inspect_err(|_| {
         let _ = std::fs::remove_file(to);
     })
@@ -222,29 +241,6 @@ fn rename_to_free(from: &Path, to: &Path, ways: &[Rename]) -> io::Result<bool> {
 impl Drop for Unfinished {
     fn drop(&mut self) {
         let _ = std::fs::remove_file(&self.path);
-    }
-}
-
-impl fmt::Display for Made {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            file,
-            sha256,
-            bytes,
-            records,
-            statements,
-            erased,
-            rows,
-        } = self;
-        writeln!(f, "file        {}", file.display())?;
-        writeln!(f, "sha256      {sha256}")?;
-        writeln!(f, "bytes       {bytes}")?;
-        writeln!(f, "records     {records}")?;
-        writeln!(
-            f,
-            "statements  {statements}, and {erased} without content (erased ones, applications and loans)"
-        )?;
-        write!(f, "other rows  {rows}")
     }
 }
 

@@ -1,7 +1,5 @@
 //! `interlock node clock`.
 
-use std::fmt;
-
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::Exit;
@@ -53,8 +51,15 @@ impl Confirm {
             self.consent.ask(preview).await?;
             result = call(&node, v1::ConfirmClockRequest { preview: false }).await?;
         }
-        output.result(&result)?;
-        Ok(Exit::Done)
+        let outcome = if result.was_unconfirmed {
+            "confirmed"
+        } else {
+            "nothing to confirm"
+        };
+        output.finish_as(
+            &result,
+            format!("{outcome}: the node's clock shows {}", result.time),
+        )
     }
 }
 
@@ -65,15 +70,4 @@ async fn call(node: &Client, request: v1::ConfirmClockRequest) -> anyhow::Result
         time,
         was_unconfirmed: response.was_unconfirmed,
     })
-}
-
-impl fmt::Display for Confirmed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let outcome = if self.was_unconfirmed {
-            "confirmed"
-        } else {
-            "nothing to confirm"
-        };
-        write!(f, "{outcome}: the node's clock shows {}", self.time)
-    }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, Failure, bad_input};
 use interlock_admin::manual;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, printable, quoted};
@@ -13,10 +13,12 @@ use interlock_node::{Config, LoadedConfig};
 use interlock_node_server::{StartFailureKind, cluster};
 use interlock_node_transport::config::ConfigFile;
 use interlock_record::Time;
+use itertools::Itertools as _;
 use serde::Serialize;
+use serde_json::json;
 
 use super::config_args::ConfigArgs;
-use super::node::{self, bad_input, materials, serve, warn_of_misspelled_variables};
+use super::node::{self, materials, serve, warn_of_misspelled_variables};
 use crate::cli::block_on;
 use crate::client::NodeArgs;
 use crate::consent::Consent;
@@ -110,7 +112,6 @@ Example:
   sudo -u interlock interlock cluster remove c --config /etc/interlock/node.toml")]
 pub(crate) struct Remove {
     /// The node's name.
-    #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]
     config: ConfigArgs,
@@ -203,11 +204,6 @@ struct Discarded {
 }
 
 #[derive(Debug, Serialize)]
-struct Removed {
-    removed: String,
-}
-
-#[derive(Debug, Serialize)]
 struct Detached {
     step: u64,
     forced: bool,
@@ -232,7 +228,7 @@ impl ClusterCommand {
 }
 
 fn configuration(args: &ConfigArgs) -> anyhow::Result<Config> {
-    let config = Config::load(args.path()).map_err(|error| bad_input(&error))?;
+    let config = args.load()?;
     if config.cluster.is_none() {
         let path = quoted(args.path());
         let section = manual::CLUSTER_SETUP;
@@ -251,7 +247,7 @@ fn load(args: &ConfigArgs) -> anyhow::Result<LoadedConfig> {
 /// Gives an error that retrying cannot fix the exit code that `node run` has for it.
 fn classified(error: anyhow::Error) -> anyhow::Error {
     match StartFailureKind::of(&error) {
-        Some(StartFailureKind::Lasting) => bad_input(&error),
+        Some(StartFailureKind::Lasting) => bad_input(error),
         Some(StartFailureKind::Passing) | None => error,
     }
 }
@@ -269,12 +265,22 @@ impl Init {
         } = Box::pin(cluster::init(materials, self.replace))
             .await
             .map_err(classified)?;
-        output.result(&Initialised {
-            cluster,
-            step,
-            replaced,
-            synchronous_replication,
-        })?;
+        let next = if replaced {
+            "start this node, then run `interlock cluster join --replace` on the others\n\
+             LOST     writes that this node had not applied (interlock store acknowledge)"
+        } else {
+            "start this node, then run `interlock cluster join` on the others"
+        };
+        let text = format!("cluster  {cluster}\nnext     {next}");
+        output.result_as(
+            &Initialised {
+                cluster,
+                step,
+                replaced,
+                synchronous_replication,
+            },
+            text,
+        )?;
         output.flush()?;
         if !synchronous_replication {
             say(
@@ -311,14 +317,13 @@ impl Join {
             customers: it.customers,
             audit: it.audit.into_iter().map(AuditView::from).collect(),
         });
-        output.result(&Joined {
+        output.finish(&Joined {
             from,
             step,
             rows,
             kept,
             discarded,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -329,24 +334,22 @@ impl Remove {
         cluster::remove(&config, &self.name)
             .await
             .map_err(classified)?;
-        output.result(&Removed { removed: self.name })?;
-        Ok(Exit::Done)
+        let name = self.name;
+        output.finish_as(&json!({ "removed": name }), format!("removed  node {name}"))
     }
 }
 
 impl Status {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&node.cluster_status().await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.cluster_status().await?.shown())
     }
 }
 
 impl StepDown {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&node.step_down(self.to.as_deref()).await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.step_down(self.to.as_deref()).await?.shown())
     }
 }
 
@@ -358,27 +361,15 @@ impl Detach {
         let cluster::Detached { step, forced } = Box::pin(cluster::detach(materials, self.force))
             .await
             .map_err(classified)?;
-        output.result(&Detached { step, forced })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for Initialised {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "cluster  {}", self.cluster)?;
-        if !self.replaced {
-            return write!(
-                f,
-                "next     start this node, then run `interlock cluster join` on the others"
-            );
-        }
-        writeln!(
-            f,
-            "next     start this node, then run `interlock cluster join --replace` on the others"
-        )?;
-        write!(
-            f,
-            "LOST     writes that this node had not applied (interlock store acknowledge)"
+        let lost = if forced {
+            "LOST     any later writes (interlock store acknowledge)\n"
+        } else {
+            ""
+        };
+        let next = "next     remove [cluster] from the configuration, and start this node only";
+        output.finish_as(
+            &Detached { step, forced },
+            format!("detached at step {step}\n{lost}{next}"),
         )
     }
 }
@@ -427,17 +418,12 @@ impl fmt::Display for Joined {
             "LOST     {journal} and {audited} that only this node had{since}"
         )?;
         for entry in audit {
-            let about = entry
-                .subject
-                .iter()
-                .chain([&entry.detail])
-                .map(String::as_str);
+            let about = entry.subject.iter().chain([&entry.detail]).join(" ");
             let line = format!(
-                "{} {} by {}: {}",
+                "{} {} by {}: {about}",
                 time_or_dash(entry.at),
                 entry.act,
                 entry.by,
-                about.collect::<Vec<_>>().join(" ")
             );
             writeln!(f, "           {}", printable(&line))?;
         }
@@ -456,25 +442,6 @@ impl fmt::Display for Joined {
         write!(
             f,
             "next     start this node, repeat what is lost, then run `interlock store acknowledge`"
-        )
-    }
-}
-
-impl fmt::Display for Removed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "removed  node {}", self.removed)
-    }
-}
-
-impl fmt::Display for Detached {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "detached at step {}", self.step)?;
-        if self.forced {
-            writeln!(f, "LOST     any later writes (interlock store acknowledge)")?;
-        }
-        write!(
-            f,
-            "next     remove [cluster] from the configuration, and start this node only"
         )
     }
 }

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use interlock_admin::exit::bad_input;
+use interlock_node::Config;
 use interlock_node_transport::config::{DEFAULT_PATH, Environment};
 
 #[derive(Debug, Args)]
@@ -15,5 +17,9 @@ pub(super) struct ConfigArgs {
 impl ConfigArgs {
     pub(super) fn path(&self) -> &Path {
         self.config.as_deref().unwrap_or(Path::new(DEFAULT_PATH))
+    }
+
+    pub(super) fn load(&self) -> anyhow::Result<Config> {
+        Config::load(self.path()).map_err(bad_input)
     }
 }

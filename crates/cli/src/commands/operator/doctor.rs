@@ -8,6 +8,7 @@ use interlock_admin::exit::Exit;
 use interlock_admin::service;
 use interlock_client::view::ReadinessView;
 use interlock_i18n::{Language, msg};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::output::Output;
@@ -29,7 +30,7 @@ pub(crate) struct Doctor {
     #[arg(long, value_name = "FILE", default_value = service::CONFIG)]
     config: PathBuf,
     /// Language of the findings. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
     /// Also report what a production node needs and no default can supply, and each safeguard
     /// that is turned off.
@@ -68,11 +69,7 @@ pub(super) fn print(
 ) -> anyhow::Result<Exit> {
     let language = language.unwrap_or_else(language::of_environment);
     for finding in findings {
-        if output.is_json() {
-            output.json(&finding.view(language))?;
-        } else {
-            output.line(finding.text(language))?;
-        }
+        output.result_as(&finding.view(language), finding.text(language))?;
     }
 
     let count = |state| {
@@ -88,17 +85,8 @@ pub(super) fn print(
         skipped,
         readiness,
     };
-    if output.is_json() {
-        output.json(&summary)?;
-    } else {
-        output.line(summary.text(language))?;
-    }
-
-    Ok(if summary.wrong > 0 {
-        Exit::No
-    } else {
-        Exit::Done
-    })
+    output.result_as(&summary, summary.text(language))?;
+    Ok(Exit::done_if(summary.wrong == 0))
 }
 
 impl Summary {
@@ -126,13 +114,12 @@ impl Summary {
             None
         };
         let unchecked = (*skipped > 0).then_some(unchecked);
-        let lines: Vec<_> = unchecked
+        unchecked
             .into_iter()
             .chain(degraded)
             .chain([summary])
             .map(|it| it.text(language))
-            .collect();
-        lines.join("\n")
+            .join("\n")
     }
 }
 

@@ -53,11 +53,7 @@ impl FetchPepper {
         block_on(async {
             let fetched = fetch.run(say).await?;
             output.result(&fetched)?;
-            Ok(if fetched.is_complete() {
-                Exit::Done
-            } else {
-                Exit::No
-            })
+            Ok(Exit::done_if(fetched.is_complete()))
         })
     }
 }
@@ -68,11 +64,7 @@ impl FetchCounterKey {
         block_on(async {
             let fetched = fetch.run(say).await?;
             output.result(&fetched)?;
-            Ok(if fetched.is_complete() {
-                Exit::Done
-            } else {
-                Exit::No
-            })
+            Ok(Exit::done_if(fetched.is_complete()))
         })
     }
 }

@@ -26,7 +26,7 @@ Example:
   interlock node forks acme/1 --proof-out acme.fork")]
 pub(crate) struct Forks {
     /// Only this feed: MEMBER/FEED.
-    #[arg(value_name = "FEED", value_parser = term::feed)]
+    #[arg(value_parser = term::feed)]
     feed: Option<FeedId>,
     /// Write the proof of the feed's earliest fork to this file, which must not exist.
     #[arg(long, value_name = "FILE", requires = "feed")]
@@ -72,11 +72,10 @@ impl Forks {
             })?;
             write_public(file, &format!("{}\n", first.proof))?;
         }
-        output.result(&ForkList {
+        output.finish(&ForkList {
             forks,
             proof_file: self.proof_out,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -91,7 +90,7 @@ impl fmt::Display for ForkList {
                 Some(from) => format!("all of it from record {from} on"),
                 None => "the other branch: this node's is final".to_owned(),
             };
-            table.row([row.feed.clone(), row.sequence.to_string(), void]);
+            table.add(&[&row.feed, &row.sequence, &void]);
         }
         write!(f, "{table}")?;
         match &self.proof_file {

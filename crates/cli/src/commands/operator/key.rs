@@ -1,10 +1,9 @@
 //! `interlock key`: keys, and feed keys under a passphrase.
 
-use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_admin::secret::{access_from_environment, encrypt, write_encrypted, write_secret};
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
 use interlock_record::SigningKey;
@@ -34,7 +33,6 @@ Example:
   interlock key show feed.key")]
 pub(crate) struct Show {
     /// The key file.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
 }
 
@@ -42,7 +40,6 @@ pub(crate) struct Show {
 #[derive(Debug, Args)]
 struct Rewriting {
     /// The existing key file.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
     passphrase: PassphraseArgs,
@@ -86,16 +83,6 @@ struct Shown {
     cost: Option<String>,
 }
 
-impl fmt::Display for Shown {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "public key  {}\nprotection  ", self.public_key)?;
-        match &self.cost {
-            Some(cost) => write!(f, "a passphrase ({cost})"),
-            None => f.write_str("none but the file's mode"),
-        }
-    }
-}
-
 fn shown(key: &EncryptedKey) -> Shown {
     let cost = key.cost();
     let cost = format!(
@@ -119,29 +106,32 @@ impl KeyCommand {
             Self::Signer(command) => return command.run(output),
             Self::Show(Show { file }) => {
                 let read = KeyFile::read(&file, access_from_environment());
-                match read.map_err(|error| Failure::bad_input(format!("{error:#}")))? {
+                match read.map_err(bad_input)? {
                     KeyFile::Plain(seed) => plain(&seed),
                     KeyFile::Encrypted(key) => shown(&key),
                 }
             }
-            Self::Encrypt(this) => {
-                let seed = read_seed(&this.files.file, &this.files.passphrase)?;
-                let key = encrypt(
-                    &seed,
-                    this.new_passphrase_file,
-                    this.files.passphrase.access(),
-                )?;
-                write_encrypted(&this.files.out, &key)?;
+            Self::Encrypt(Encrypt {
+                files,
+                new_passphrase_file,
+            }) => {
+                let seed = read_seed(&files.file, &files.passphrase)?;
+                let key = encrypt(&seed, new_passphrase_file, files.passphrase.access())?;
+                write_encrypted(&files.out, &key)?;
                 shown(&key)
             }
-            Self::Decrypt(this) => {
-                let seed = read_seed(&this.files.file, &this.files.passphrase)?;
-                write_secret(&this.files.out, &seed)?;
+            Self::Decrypt(Decrypt { files }) => {
+                let seed = read_seed(&files.file, &files.passphrase)?;
+                write_secret(&files.out, &seed)?;
                 plain(&seed)
             }
         };
-        output.result(&made)?;
-        Ok(Exit::Done)
+        let protection = match &made.cost {
+            Some(cost) => &format!("a passphrase ({cost})"),
+            None => "none but the file's mode",
+        };
+        let text = format!("public key  {}\nprotection  {protection}", made.public_key);
+        output.finish_as(&made, text)
     }
 }
 

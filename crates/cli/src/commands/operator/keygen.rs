@@ -1,6 +1,5 @@
 //! `interlock key generate`: a feed's key, a governance key, or a consortium's pepper.
 
-use std::fmt;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -10,7 +9,7 @@ use interlock_admin::secret::{
     access_from_environment, encrypt, new_secret, write_encrypted, write_public, write_secret,
 };
 use interlock_admin::wording::quoted;
-use interlock_record::{Pepper, PublicKey, SigningKey};
+use interlock_record::{Digest, Pepper, PublicKey, SigningKey};
 use serde::Serialize;
 
 use crate::output::Output;
@@ -69,26 +68,24 @@ pub(crate) struct Keygen {
 }
 
 /// How a new key is protected.
-pub(super) enum Protection {
+enum Protection {
     /// By the file's mode only.
     Mode,
     /// With a passphrase, from a file or asked for.
     Passphrase(Option<PathBuf>),
 }
 
-/// What was made. As text it is only the part that goes into the charter.
 #[derive(Debug, Serialize)]
-#[serde(untagged)]
-enum Made {
-    Key {
-        key_file: PathBuf,
-        public_key_file: PathBuf,
-        public_key: String,
-    },
-    Pepper {
-        pepper_file: PathBuf,
-        pepper_check: String,
-    },
+struct NewKey {
+    key_file: PathBuf,
+    public_key_file: PathBuf,
+    public_key: PublicKey,
+}
+
+#[derive(Debug, Serialize)]
+struct NewPepper<'a> {
+    pepper_file: &'a Path,
+    pepper_check: Digest,
 }
 
 impl Keygen {
@@ -99,43 +96,42 @@ impl Keygen {
             } else {
                 Protection::Mode
             };
-            output.result(&make_key(directory, FEED, protection)?)?;
+            make_key(directory, FEED, protection, output)?;
         }
         if let Some(directory) = &self.governance {
-            output.result(&make_key(directory, GOVERNANCE, Protection::Mode)?)?;
+            make_key(directory, GOVERNANCE, Protection::Mode, output)?;
             output.hint(&format!(
                 "keep governance.key offline. For a new node, pass {} to `interlock init` or `join`, as --governance-key or --recovery-key",
                 quoted(&directory.join("governance.pub"))
             ))?;
         }
-        if let Some(file) = self.pepper {
-            output.result(&make_pepper(file.clone())?)?;
+        if let Some(pepper_file) = &self.pepper {
+            let pepper = new_secret()?;
+            write_secret(pepper_file, &pepper)?;
+            let pepper_check = Pepper::from_bytes(*pepper).check();
+            output.result_as(
+                &NewPepper {
+                    pepper_file,
+                    pepper_check,
+                },
+                pepper_check,
+            )?;
             output.hint(&format!(
                 "for a new consortium, run: interlock counter key --out {}",
-                quoted(&file.with_file_name("counter.key"))
+                quoted(&pepper_file.with_file_name("counter.key"))
             ))?;
         }
         Ok(Exit::Done)
     }
 }
 
-fn make_key(directory: &Path, name: &str, protection: Protection) -> anyhow::Result<Made> {
-    let public_key = new_key(directory, name, protection)?.to_string();
-    let [key_file, public_key_file] =
-        ["key", "pub"].map(|half| directory.join(format!("{name}.{half}")));
-    Ok(Made::Key {
-        key_file,
-        public_key_file,
-        public_key,
-    })
-}
-
-/// Makes a key in a directory, with its public half beside it, which is returned.
-pub(super) fn new_key(
+/// Makes a key in a directory, with its public half beside it, which is printed.
+fn make_key(
     directory: &Path,
     name: &str,
     protection: Protection,
-) -> anyhow::Result<PublicKey> {
+    output: &mut Output,
+) -> anyhow::Result<()> {
     std::fs::create_dir_all(directory)
         .with_context(|| format!("cannot make the directory {}", directory.display()))?;
     let key_file = directory.join(format!("{name}.key"));
@@ -149,24 +145,12 @@ pub(super) fn new_key(
         }
     }
     write_public(&public_key_file, &format!("{public_key}\n"))?;
-    Ok(public_key)
-}
-
-fn make_pepper(pepper_file: PathBuf) -> anyhow::Result<Made> {
-    let pepper = new_secret()?;
-    write_secret(&pepper_file, &pepper)?;
-    let pepper_check = Pepper::from_bytes(*pepper).check().to_string();
-    Ok(Made::Pepper {
-        pepper_file,
-        pepper_check,
-    })
-}
-
-impl fmt::Display for Made {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Key { public_key, .. } => f.write_str(public_key),
-            Self::Pepper { pepper_check, .. } => f.write_str(pepper_check),
-        }
-    }
+    output.result_as(
+        &NewKey {
+            key_file,
+            public_key_file,
+            public_key,
+        },
+        public_key,
+    )
 }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_node::{Config, LoadedConfig};
 use interlock_node_server::runtime::service_manager;
 use interlock_node_server::{FirstSignature, StartFailureKind};
@@ -105,29 +105,17 @@ impl Run {
         if self.check {
             return check_start(self.config.path(), output);
         }
-        let is_forced = self.force_sign.is_some();
-        let consent = self.consent;
         let first = self
             .force_sign
             .map_or(FirstSignature::Careful, FirstSignature::Forced);
-        let config = Config::load(self.config.path()).map_err(|error| bad_input(&error))?;
-        serve(
-            config,
-            Start::Run {
-                first,
-                consent: is_forced.then_some(consent),
-            },
-        )
+        serve(self.config.load()?, Start::Run(first, self.consent))
     }
 }
 
 /// How a node is started.
 pub(super) enum Start {
-    /// As it is. With `consent`, the operator is asked first.
-    Run {
-        first: FirstSignature,
-        consent: Option<Consent>,
-    },
+    /// As it is. The operator is asked before it signs by force.
+    Run(FirstSignature, Consent),
     /// After it has created or joined its cluster, if it has to.
     EnterCluster,
 }
@@ -149,17 +137,10 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
     }
 
     let materials = materials(config)?;
-    let runtime = tokio::runtime::Builder::new_multi_thread()
-        .enable_all()
-        .build()
-        .context("cannot start the node's threads")?;
+    let runtime = tokio::runtime::Runtime::new().context("cannot start the node's threads")?;
 
     runtime.block_on(async {
-        if let Start::Run {
-            consent: Some(consent),
-            ..
-        } = start
-        {
+        if let Start::Run(FirstSignature::Forced(_), consent) = &start {
             consent.ask(FORCED).await?;
         }
 
@@ -175,7 +156,7 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
         };
 
         let ended = match start {
-            Start::Run { first, .. } => {
+            Start::Run(first, _) => {
                 Box::pin(interlock_node_server::run(
                     materials, first, Tcp, stop, ready,
                 ))
@@ -190,7 +171,7 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
         };
         ended.map_err(|error| match StartFailureKind::of(&error) {
             // A service manager need not try again.
-            Some(StartFailureKind::Lasting) if !is_ready.get() => bad_input(&error),
+            Some(StartFailureKind::Lasting) if !is_ready.get() => bad_input(error),
             _ => error,
         })
     })?;
@@ -204,13 +185,8 @@ pub(super) fn materials(config: Config) -> anyhow::Result<LoadedConfig> {
         .materials()
         .map_err(|error| match StartFailureKind::of(&error) {
             Some(StartFailureKind::Passing) => error,
-            Some(StartFailureKind::Lasting) | None => bad_input(&error),
+            Some(StartFailureKind::Lasting) | None => bad_input(error),
         })
-}
-
-/// The error of a start that fails until somebody has corrected a file, its owner or its mode.
-pub(super) fn bad_input(error: &anyhow::Error) -> anyhow::Error {
-    Failure::bad_input(format!("{error:#}")).into()
 }
 
 #[cfg(test)]

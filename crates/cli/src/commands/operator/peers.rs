@@ -20,7 +20,6 @@ pub(crate) struct Peers {
 impl Peers {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&node.peers().await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.peers().await?.shown())
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use interlock_admin::clock::now;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, Failure, bad_input};
 use interlock_admin::times::LocalTime;
 use interlock_client::view::LossView;
 use interlock_node::RestoreOptions;
@@ -85,8 +85,7 @@ impl Restore {
             data: self.data,
             content_keys,
         };
-        let restored = interlock_node::restore(&asked)
-            .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        let restored = interlock_node::restore(&asked).map_err(bad_input)?;
 
         let loss = LossView::from(&LossRow::of_restore(
             restored.made_at.micros(),

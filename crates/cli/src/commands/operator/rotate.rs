@@ -50,7 +50,6 @@ impl Rotate {
         };
         let effective_from = self.effective_from.at(&node).await?;
         let rotation = Rotation::open(files, node, effective_from).await?;
-        output.result(&rotation.advance(self.public_key, say, remarks).await?)?;
-        Ok(Exit::Done)
+        output.finish(&rotation.advance(self.public_key, say, remarks).await?)
     }
 }

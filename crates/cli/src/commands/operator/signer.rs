@@ -12,12 +12,13 @@ use interlock_node::custody::guard::Guard;
 use interlock_node::custody::last_signed::{LastSigned, LastSignedError};
 use interlock_node::custody::serve;
 use interlock_node_transport::system::private_socket;
-use interlock_record::{ConsortiumId, FeedId, FeedNumber, MemberId, SigningKey};
+use interlock_record::{ConsortiumId, FeedId, SigningKey};
 
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
 use crate::passphrase::{PassphraseArgs, read_seed};
 use crate::process::ignore_hangups;
+use crate::term;
 
 /// Run a separate process that holds a node's key and signs for it.
 ///
@@ -64,16 +65,7 @@ pub(crate) struct Signer {
 }
 
 fn feed(text: &str) -> Result<FeedId, String> {
-    let read = || {
-        let (member, number) = text.split_once('/')?;
-        let member: MemberId = member.parse().ok()?;
-        let number = number.parse().ok().filter(|number| *number >= 1)?;
-        Some(FeedId {
-            member,
-            number: FeedNumber(number),
-        })
-    };
-    read().ok_or_else(|| "expected a feed such as acme/1".to_owned())
+    term::feed(text).map_err(|_| "expected a feed such as acme/1".to_owned())
 }
 
 impl Signer {

@@ -3,66 +3,43 @@
 use std::path::Path;
 
 use interlock_admin::doctor::StartCheck;
-use interlock_admin::exit::Exit;
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_admin::wording::quoted;
-use interlock_node::Config;
 use interlock_node_transport::config::Environment;
 
-use super::node::bad_input;
 use crate::exit::{say, say_as_program};
 use crate::output::Output;
 
 pub(super) fn check_start(path: &Path, output: &mut Output) -> anyhow::Result<Exit> {
-    let StartCheck {
-        config,
-        faults,
-        warnings,
-        unstated,
-        has_keys,
-        has_file_faults,
-    } = StartCheck::of(path).map_err(|error| bad_input(&error))?;
+    let check = StartCheck::of(path).map_err(bad_input)?;
 
-    for fault in &faults {
+    for fault in &check.faults {
         say_as_program(fault);
     }
-    for warning in warnings {
+    for warning in check.warnings {
         say(&format!("warning: {warning}"));
     }
-    for note in unstated {
+    for note in check.unstated {
         say(&format!("note: {note}"));
     }
 
-    match config {
-        Some(config) if faults.is_empty() => {
-            confirm(path, &config, has_keys, output)?;
-            Ok(Exit::Done)
+    let (Some(config), []) = (check.config, &check.faults[..]) else {
+        // The doctor has remedies for the files that the configuration names.
+        if check.has_file_faults {
+            say_as_program(&format!(
+                "what to do: interlock node doctor --config {}",
+                quoted(path)
+            ));
         }
-        _ => {
-            // The doctor has remedies for the files that the configuration names.
-            if has_file_faults {
-                say_as_program(&format!(
-                    "what to do: interlock node doctor --config {}",
-                    quoted(path)
-                ));
-            }
-            Ok(Exit::BadInput)
-        }
-    }
-}
+        return Ok(Exit::BadInput);
+    };
 
-/// Says that nothing is wrong, and what was not checked.
-fn confirm(
-    path: &Path,
-    config: &Config,
-    has_keys: bool,
-    output: &mut Output,
-) -> anyhow::Result<()> {
     let name = Environment::of_process().describe(path);
-    if !has_keys {
+    if !check.has_keys {
         output.line(format!(
             "{name} is in order. The node's keys are not here, and were not checked"
         ))?;
-        return Ok(());
+        return Ok(Exit::Done);
     }
 
     output.line(format!(
@@ -73,5 +50,5 @@ fn confirm(
     } else if config.lacks_passphrase() {
         say_as_program("the feed key's passphrase was not checked");
     }
-    Ok(())
+    Ok(Exit::Done)
 }

@@ -42,12 +42,11 @@ impl Status {
             members_with_unreadable_drafts: versions.members_with_unreadable_drafts,
         };
         let absence = status.absence.take().map(AbsenceView::from);
-        output.result(&Report {
+        output.finish(&Report {
             status: status.into(),
             charters,
             absence,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -97,17 +96,11 @@ struct Draft {
 
 impl Draft {
     fn of(wire: v1::DraftSummary) -> Self {
-        let v1::DraftSummary {
-            version,
-            hash,
-            proposer,
-            awaits_signature,
-        } = wire;
         Self {
-            version,
-            hash: hex(&hash),
-            proposer,
-            awaits_signature,
+            version: wire.version,
+            hash: hex(&wire.hash),
+            proposer: wire.proposer,
+            awaits_signature: wire.awaits_signature,
         }
     }
 }
@@ -143,7 +136,7 @@ impl fmt::Display for Report {
             ..
         } in &charters.pending
         {
-            let from = or_dash(effective_from.as_ref());
+            let from = or_dash(*effective_from);
             write!(
                 f,
                 "\npending      policy and limits of charter version {number}, from {from}"

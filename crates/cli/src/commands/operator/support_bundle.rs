@@ -37,7 +37,7 @@ pub(crate) struct SupportBundle {
     #[arg(long, value_name = "DURATION", default_value = "1d")]
     since: Span,
     /// The systemd unit that runs the node. Default: detected automatically.
-    #[arg(long, value_name = "UNIT")]
+    #[arg(long)]
     unit: Option<String>,
     /// Output file; must not exist. Default: interlock-support-TIME.tar.gz in the current
     /// directory.
@@ -64,12 +64,20 @@ impl SupportBundle {
         for (name, why) in &bundle.missing {
             say(&format!("{name} is missing: {why}"));
         }
-        output.result(&Written {
-            file: out,
-            parts: bundle.parts(),
-            missing: bundle.missing,
-        })?;
-        Ok(Exit::Done)
+        let parts = bundle.parts();
+        let text = format!(
+            "{} has {}: look through it before you send it",
+            out.display(),
+            counted(parts.len(), "text file")
+        );
+        output.finish_as(
+            &Written {
+                file: out,
+                parts,
+                missing: bundle.missing,
+            },
+            text,
+        )
     }
 }
 
@@ -85,15 +93,4 @@ fn file_name(now: Time) -> PathBuf {
         &time[.."20261224T103000".len()]
     )
     .into()
-}
-
-impl std::fmt::Display for Written {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let parts = counted(self.parts.len() as u64, "text file");
-        write!(
-            f,
-            "{} has {parts}: look through it before you send it",
-            self.file.display()
-        )
-    }
 }

@@ -6,7 +6,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::{LocalTime, Moment, time};
-use interlock_admin::token::is_for_staff;
+use interlock_admin::token::{is_for_staff, role_names};
 use interlock_admin::wording::or_dash;
 use interlock_client::Client;
 use interlock_wire::v1;
@@ -100,10 +100,10 @@ Example:
       --purpose application --consent K-7")]
 pub(crate) struct Create {
     /// The token's name, as shown in the audit log.
-    #[arg(long, value_name = "NAME")]
+    #[arg(long)]
     name: String,
     /// Roles to grant, separated by commas.
-    #[arg(long, value_name = "ROLE", value_delimiter = ',', required = true)]
+    #[arg(long, value_delimiter = ',', required = true)]
     role: Vec<Role>,
     #[command(flatten)]
     holder: Holder,
@@ -115,7 +115,7 @@ pub(crate) struct Create {
     #[arg(long, value_name = "CALLS", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
     /// Maximum open streams. Default: unlimited.
-    #[arg(long, value_name = "STREAMS", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     streams: Option<u32>,
     #[command(flatten)]
     node: NodeArgs,
@@ -141,7 +141,6 @@ Example:
   interlock token mark loans --backend --node unix:/run/interlock/interlock.sock")]
 pub(crate) struct Mark {
     /// The token's name.
-    #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]
     holder: Holder,
@@ -156,7 +155,6 @@ Example:
   interlock token revoke loans --node unix:/run/interlock/interlock.sock")]
 pub(crate) struct Revoke {
     /// The token's name.
-    #[arg(value_name = "NAME")]
     name: String,
     #[command(flatten)]
     consent: Consent,
@@ -197,12 +195,12 @@ impl Create {
         let token = token.ok_or_else(|| Failure::new(Exit::Failed, "the node gave no token"))?;
 
         warn_of_second_identity(&node, &token).await;
-        output.result(&NewToken {
+        let created = NewToken {
             text,
             token: token.into(),
-        })?;
-        let ends = expires_at.map(|at| format!("; it ends at {}", LocalTime(at)));
-        let ends = ends.unwrap_or_default();
+        };
+        output.result_as(&created, &created.text)?;
+        let ends = expires_at.map_or_default(|at| format!("; it ends at {}", LocalTime(at)));
         say(&format!(
             "this token is shown once: the node keeps only its hash{ends}"
         ));
@@ -227,10 +225,9 @@ async fn warn_of_second_identity(node: &Client, token: &v1::Token) {
 impl List {
     async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.node.connect().await?;
-        output.result(&Tokens {
+        output.finish(&Tokens {
             tokens: tokens(&node).await?,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -252,10 +249,9 @@ impl Mark {
         if let Some(token) = &marked.token {
             warn_of_second_identity(&node, token).await;
         }
-        output.result(&Tokens {
+        output.finish(&Tokens {
             tokens: marked.token.into_iter().map(Into::into).collect(),
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 
@@ -273,10 +269,9 @@ impl Revoke {
         let revoked = node
             .call(&v1::RevokeTokenRequest { name: self.name })
             .await?;
-        output.result(&Revoked {
-            revoked: revoked.token.unwrap_or_default().into(),
-        })?;
-        Ok(Exit::Done)
+        let revoked = TokenView::from(revoked.token.unwrap_or_default());
+        let text = format!("the token {} has ended", revoked.name);
+        output.finish_as(&Revoked { revoked }, text)
     }
 }
 
@@ -297,13 +292,8 @@ struct TokenView {
 
 impl From<v1::Token> for TokenView {
     fn from(token: v1::Token) -> Self {
-        let role = |role: v1::Role| {
-            role.as_str_name()
-                .trim_start_matches("ROLE_")
-                .to_lowercase()
-        };
         Self {
-            roles: token.roles().map(role).collect(),
+            roles: role_names(&token),
             created_at: time(token.created_at),
             expires_at: time(token.expires_at),
             calls_per_second: token.calls_per_second,
@@ -333,12 +323,6 @@ struct NewToken {
     /// What its holder sends.
     text: String,
     token: TokenView,
-}
-
-impl fmt::Display for NewToken {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
 }
 
 #[derive(Debug, Serialize)]
@@ -376,8 +360,8 @@ impl fmt::Display for Tokens {
                 token.name.clone(),
                 token.id.clone(),
                 token.shown_roles(),
-                or_dash(token.created_at.as_ref()),
-                or_dash(token.expires_at.as_ref()),
+                or_dash(token.created_at),
+                or_dash(token.expires_at),
                 limit(token.calls_per_second),
                 limit(token.streams),
                 if token.backend {
@@ -394,10 +378,4 @@ impl fmt::Display for Tokens {
 #[derive(Debug, Serialize)]
 struct Revoked {
     revoked: TokenView,
-}
-
-impl fmt::Display for Revoked {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the token {} has ended", self.revoked.name)
-    }
 }

@@ -4,8 +4,7 @@ use std::fmt;
 
 use interlock_admin::exit::Exit;
 use interlock_client::view::{
-    ActivityView, ApplicantView, ApplicationView, FreshnessView, Hint, SeenView,
-    SharedIdentifierView, Term,
+    ActivityView, ApplicationView, FreshnessView, Hint, SeenView, SharedIdentifierView, Term,
 };
 use interlock_record::Measure;
 use interlock_wire::v1;
@@ -91,19 +90,13 @@ impl AnswerOptions {
             say(&(self.warning)(reason));
         }
         let is_well_formed = report_problems(&self.labels, &view.applicant.identifiers);
-        let ApplicantView {
-            apply,
-            decided_by,
-            complete,
-            verify_identity,
-            ..
-        } = view.applicant;
+        let applicant = view.applicant;
         if self.attributes && attributes.is_none() && view.counts.is_some() {
             say(NO_ATTRIBUTES);
         }
 
-        let is_grave = self.at_least.is_some_and(|least| apply >= least);
-        let decided_by = decided_by.map(|index| label(&self.labels, index));
+        let is_grave = self.at_least.is_some_and(|least| applicant.apply >= least);
+
         let shared = view
             .shared_identifiers
             .into_iter()
@@ -112,16 +105,16 @@ impl AnswerOptions {
                 users,
             });
         output.result(&Answer {
-            apply,
-            decided_by,
+            apply: applicant.apply,
+            decided_by: applicant.decided_by.map(|index| label(&self.labels, index)),
             seen: view.counts,
             counts_unknown: view.counts.is_none(),
             counts_partial,
             counts_recovering,
             activities: view.activities,
             shared_identifiers: shared.collect(),
-            complete,
-            verify_identity,
+            complete: applicant.complete,
+            verify_identity: applicant.verify_identity,
             attributes,
             activity: view.activity,
             known: view.known,
@@ -133,7 +126,7 @@ impl AnswerOptions {
         if !is_well_formed {
             return Ok(Exit::Refused);
         }
-        Ok(if is_grave { Exit::No } else { Exit::Done })
+        Ok(Exit::done_if(!is_grave))
     }
 }
 

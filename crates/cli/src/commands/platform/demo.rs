@@ -26,13 +26,13 @@ JSON, with --console:
   \"examples\":[{\"search\",\"about\"}]}")]
 pub(crate) struct Demo {
     /// Language of the demo. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
     /// Number of synthetic borrowers in the last part; 0 skips it.
     #[arg(long, value_name = "COUNT", default_value_t = 2_000)]
     borrowers: u32,
     /// Random seed for the synthetic borrowers.
-    #[arg(long, value_name = "SEED", default_value_t = 1)]
+    #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Instead, fill the consortium with synthetic borrowers, disputes and reviews, and serve the
     /// web console until Ctrl-C.

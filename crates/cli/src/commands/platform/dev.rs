@@ -45,7 +45,7 @@ pub(crate) struct Dev {
     #[arg(long, value_name = "ADDR")]
     listen: Option<SocketAddr>,
     /// Keep the sandbox's data in this directory. Default: a temporary directory, removed on exit.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long)]
     dir: Option<PathBuf>,
     /// The nodes' country, such as ID or KE. The test identity numbers then have its format. Default:
     /// the country last used with --dir, otherwise CN.
@@ -71,11 +71,7 @@ impl Dev {
 struct ReportView<'a>(&'a Report);
 
 impl ReportView<'_> {
-    fn row(&self, device: &str) -> Option<&Identifiers> {
-        self.0.identifiers.iter().find(|row| row.device == device)
-    }
-
-    fn table(&self) -> String {
+    fn table(&self) -> Table {
         let mut table =
             Table::new(&["DEVICE", "IDENTITY NUMBER", "PHONE", "WHAT HAPPENS"]).indented(2);
         for Identifiers {
@@ -86,10 +82,10 @@ impl ReportView<'_> {
             ..
         } in &self.0.identifiers
         {
-            table.row([device, id_number, phone, outcome].map(|cell| (*cell).to_owned()));
+            table.add(&[device, id_number, phone, outcome]);
         }
         table.row(["any other", "", "", "NONE, until you flag it"].map(ToOwned::to_owned));
-        table.to_string()
+        table
     }
 }
 
@@ -138,7 +134,7 @@ impl fmt::Display for ReportView<'_> {
             ("dev-owes", "activity check --case-ref A-1"),
             ("dev-locked", "lookup"),
         ] {
-            if let Some(row) = self.row(device) {
+            if let Some(row) = self.0.identifiers.iter().find(|row| row.device == device) {
                 writeln!(
                     f,
                     "interlock {command} --id-number {} {CONSENT}",

@@ -5,7 +5,7 @@ use std::fmt;
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::short;
-use interlock_client::view::{ApplicantView, FreshnessView, Hint, LookupView, SubjectView, Term};
+use interlock_client::view::{FreshnessView, Hint, LookupView, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -138,26 +138,15 @@ impl Lookup {
         self.readiness.check(&response.freshness)?;
 
         let (person, decisions) = match response.applicants.into_iter().next() {
-            Some(ApplicantView {
-                apply,
-                decided_by,
-                identifiers,
-                complete,
-                verify_identity,
-                ..
-            }) => {
-                let complete = complete && !has_refused;
-                let decided_by = decided_by.map(|index| label(&labels, index));
-                (
-                    Some(PersonView {
-                        apply,
-                        decided_by,
-                        complete,
-                        verify_identity,
-                        attributes,
-                    }),
-                    identifiers,
-                )
+            Some(applicant) => {
+                let person = PersonView {
+                    apply: applicant.apply,
+                    decided_by: applicant.decided_by.map(|index| label(&labels, index)),
+                    complete: applicant.complete && !has_refused,
+                    verify_identity: applicant.verify_identity,
+                    attributes,
+                };
+                (Some(person), applicant.identifiers)
             }
             None => (None, response.decisions),
         };
@@ -193,17 +182,16 @@ impl Lookup {
             })
             .collect();
 
-        let freshness = response.freshness;
         output.result(&Answer {
             person,
             decisions: rows,
-            freshness,
+            freshness: response.freshness,
             cursor: response.cursor,
         })?;
-        Ok(match (found, is_complete) {
-            (_, false) => Exit::Refused,
-            (true, true) => Exit::No,
-            (false, true) => Exit::Done,
+        Ok(if is_complete {
+            Exit::done_if(!found)
+        } else {
+            Exit::Refused
         })
     }
 }
@@ -246,15 +234,15 @@ impl fmt::Display for Answer {
                 own,
                 ..
             } = decision;
-            table.row([
-                argument.clone(),
-                short(subject),
-                apply.to_string(),
-                consortium.announced.to_string(),
-                consortium.effective.to_string(),
-                own.effective.to_string(),
-                time_or_dash(consortium.since),
-                time_or_dash(consortium.until),
+            table.add(&[
+                argument,
+                &short(subject),
+                apply,
+                &consortium.announced,
+                &consortium.effective,
+                &own.effective,
+                &time_or_dash(consortium.since),
+                &time_or_dash(consortium.until),
             ]);
         }
         writeln!(f, "{table}")?;
@@ -266,9 +254,11 @@ impl fmt::Display for Answer {
             ..
         }) = &self.person
         {
-            let by = decided_by.as_ref().map(|by| format!(", because of {by}"));
+            let by = decided_by
+                .as_ref()
+                .map_or_default(|by| format!(", because of {by}"));
             let at_least = if *complete { "" } else { "at least " };
-            writeln!(f, "apply {at_least}{apply}{}", by.unwrap_or_default())?;
+            writeln!(f, "apply {at_least}{apply}{by}")?;
         }
         for row in self
             .decisions

@@ -15,8 +15,7 @@ use interlock_wire::v1::{WatchDecisionsRequest, WatchDecisionsResponse};
 use serde::Serialize;
 
 use crate::client::{NodeArgs, SubjectArgs};
-use crate::exit::say;
-use crate::exit::say_as_program;
+use crate::exit::{say, say_as_program};
 use crate::output::Output;
 use crate::screen;
 use crate::term::{term, wire};
@@ -236,8 +235,7 @@ fn event_line(view: &EventView, colour: Colour) -> String {
     let ground = view
         .applied_because
         .as_ref()
-        .map(|because| format!(" ({because})"));
-    let ground = ground.unwrap_or_default();
+        .map_or_default(|because| format!(" ({because})"));
     let simulated = if view.simulated { ", simulated" } else { "" };
     let because = match because.len() {
         0 => String::new(),
@@ -246,14 +244,13 @@ fn event_line(view: &EventView, colour: Colour) -> String {
     let corrects = view
         .corrects
         .map_or_default(|number| format!(", corrects {number}"));
-    let ended = view.ended.as_ref().map(|ended| {
+    let ended = view.ended.as_ref().map_or_default(|ended| {
         let flag = ended
             .flag
             .as_ref()
-            .map(|flag| format!(" of {}", short(flag)));
-        format!(", ended by {}{}", ended.because, flag.unwrap_or_default())
+            .map_or_default(|flag| format!(" of {}", short(flag)));
+        format!(", ended by {}{flag}", ended.because)
     });
-    let ended = ended.unwrap_or_default();
 
     let subject = short(subject);
     let to = painted(*to, colour);

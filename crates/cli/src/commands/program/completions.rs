@@ -16,7 +16,6 @@ Example:
   interlock completions fish > ~/.config/fish/completions/interlock.fish")]
 pub(crate) struct Completions {
     /// The shell.
-    #[arg(value_name = "SHELL")]
     shell: Shell,
 }
 

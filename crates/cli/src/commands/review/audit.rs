@@ -12,6 +12,7 @@ use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{AuditVerdict, AuditView, EffectView};
 use interlock_record::hex;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -84,28 +85,18 @@ impl Audit {
         if self.verify {
             let verdict = node.verify_audit().await?;
             output.result(&verdict.shown())?;
-            return Ok(if verdict.verified {
-                Exit::Done
-            } else {
-                Exit::No
-            });
+            return Ok(Exit::done_if(verdict.verified));
         }
         let request = v1::ListAuditRequest {
             from: self.from,
             limit: self.limit,
         };
-        let v1::ListAuditResponse {
-            entries,
-            head_number,
-            head_hash,
-        } = node.call(&request).await?;
-        let entries = entries.into_iter().map(Entry::new).collect();
-        output.result(&Listed {
-            entries,
-            head_number,
-            head_hash: hex(&head_hash),
-        })?;
-        Ok(Exit::Done)
+        let listed = node.call(&request).await?;
+        output.finish(&Listed {
+            entries: listed.entries.into_iter().map(Entry::new).collect(),
+            head_number: listed.head_number,
+            head_hash: hex(&listed.head_hash),
+        })
     }
 }
 
@@ -130,8 +121,8 @@ impl Entry {
                 .as_ref()
                 .map(|effect| format!("effect: {}", effect.shown())),
         ];
-        let parts: Vec<_> = parts.into_iter().flatten().collect();
-        (!parts.is_empty()).then(|| format!("{}: {}", self.view.number, parts.join("; ")))
+        let parts = parts.iter().flatten().join("; ");
+        (!parts.is_empty()).then(|| format!("{}: {parts}", self.view.number))
     }
 }
 
@@ -147,7 +138,7 @@ fn shown_detail(text: &str) -> String {
         }
     };
     if screen::is_for_people() {
-        text.split(' ').map(word).collect::<Vec<_>>().join(" ")
+        text.split(' ').map(word).join(" ")
     } else {
         text.to_owned()
     }
@@ -158,21 +149,15 @@ impl fmt::Display for Listed {
         let titles = ["#", "AT", "BY", "UID", "ACT", "SUBJECT", "WHAT", "WHY"];
         let mut table = Table::new(&titles).right(&["#", "UID"]);
         for Entry { view: entry, .. } in &self.entries {
-            table.row([
-                entry.number.to_string(),
-                time_or_dash(entry.at),
-                entry.by.clone(),
-                or_dash(entry.uid.as_ref()),
-                entry.act.clone(),
-                or_dash(
-                    entry
-                        .subject
-                        .as_ref()
-                        .map(|subject| short(subject))
-                        .as_ref(),
-                ),
-                shown_detail(&entry.detail),
-                entry.why.clone(),
+            table.add(&[
+                &entry.number,
+                &time_or_dash(entry.at),
+                &entry.by,
+                &or_dash(entry.uid),
+                &entry.act,
+                &or_dash(entry.subject.as_deref().map(short)),
+                &shown_detail(&entry.detail),
+                &entry.why,
             ]);
         }
 

@@ -1,6 +1,5 @@
 //! `interlock console`: the web console, in a process of its own.
 
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -59,7 +58,7 @@ pub(crate) struct Console {
     #[arg(long, value_name = "DURATION", default_value = "15m", value_parser = idle_timeout)]
     idle_timeout: Span,
     /// The language until a person chooses one. Default: the browser's.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
     #[command(flatten)]
     sso: Sso,
@@ -80,12 +79,7 @@ struct Sso {
     #[arg(long = "sso-secret-file", value_name = "FILE", requires = "issuer")]
     secret_file: Option<PathBuf>,
     /// The scopes to request besides openid, separated by commas.
-    #[arg(
-        long = "sso-scopes",
-        value_name = "SCOPES",
-        default_value = "profile",
-        requires = "issuer"
-    )]
+    #[arg(long = "sso-scopes", default_value = "profile", requires = "issuer")]
     scopes: String,
     /// Add a parameter to the authorisation request. Repeat it for several.
     #[arg(long = "sso-parameter", value_name = "NAME=VALUE", value_parser = parameter, requires = "issuer")]
@@ -112,8 +106,8 @@ const NODE_HELP: &str = "The node's API, or a comma-separated list of a cluster'
 
 /// Printed once the console listens.
 #[derive(Debug, Serialize)]
-struct Listening {
-    url: String,
+struct Listening<'a> {
+    url: &'a str,
     node: String,
 }
 
@@ -122,10 +116,7 @@ impl Console {
         self.log.select_format()?;
         log_to_stderr("info");
         harden(false)?;
-        let runtime = tokio::runtime::Builder::new_multi_thread()
-            .enable_all()
-            .build();
-        runtime
+        tokio::runtime::Runtime::new()
             .context("cannot start the console's threads")?
             .block_on(self.serve(output))
     }
@@ -136,10 +127,9 @@ impl Console {
         let node = client.address().to_string();
         let console = interlock_console::Console::bind(client, self.config()?).await;
         let console = console.map_err(|error| start_failure(&error))?;
-        output.result(&Listening {
-            url: console.url().to_owned(),
-            node,
-        })?;
+        let url = console.url();
+        let text = format!("The console is at {url}, for the node at {node}.");
+        output.result_as(&Listening { url, node }, text)?;
         output.flush()?;
         service_manager::ready().await;
         let stop = async {
@@ -200,7 +190,7 @@ impl Sso {
         };
         party
             .check_parameters()
-            .map_err(|error| Failure::new(Exit::Usage, format!("--sso-parameter: {error}")))?;
+            .map_err(|error| Failure::usage(format!("--sso-parameter: {error}")))?;
         Ok(Some(party))
     }
 }
@@ -232,14 +222,4 @@ fn start_failure(error: &Error) -> anyhow::Error {
         Error::Listen(..) => (Exit::Failed, ""),
     };
     Failure::new(exit, format!("{error}{advice}")).into()
-}
-
-impl fmt::Display for Listening {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "The console is at {}, for the node at {}.",
-            self.url, self.node
-        )
-    }
 }

@@ -51,7 +51,7 @@ pub(crate) struct Explain {
     all_flags: bool,
     /// Write a plain-language explanation in this language. Default: from LANG on a terminal; piped
     /// output is English in a stable format.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
     /// The purpose, such as "customer enquiry", for the look-up log.
     #[arg(long, value_name = "TEXT")]
@@ -92,8 +92,7 @@ impl Explain {
             } else if let Some(verdict) = notice.readiness.as_ref().filter(|it| !it.ready) {
                 say(&format!("warning: do not send this notice: {verdict}"));
             }
-            output.result(&notice.shown())?;
-            return Ok(Exit::Done);
+            return output.finish(&notice.shown());
         }
 
         let request = v1::ExplainRequest {
@@ -138,8 +137,9 @@ impl Render for ExplanationView {
         let decision = &self.decision;
         writeln!(f, "subject  {}", decision.subject)?;
         writeln!(f, "at       {}", time_or_dash(self.at))?;
-        let until = decision.apply_until.map(|until| format!(", until {until}"));
-        let until = until.unwrap_or_default();
+        let until = decision
+            .apply_until
+            .map_or_default(|until| format!(", until {until}"));
         writeln!(
             f,
             "apply    {} ({}){until}",

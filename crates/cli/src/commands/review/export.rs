@@ -1,6 +1,5 @@
 //! `interlock export`.
 
-use std::fmt;
 use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 
@@ -16,8 +15,7 @@ use prost_types::Timestamp;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
-use crate::exit::say;
-use crate::exit::warn_of;
+use crate::exit::{say, warn_of};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
 use crate::term::{term, wire};
@@ -131,7 +129,7 @@ pub(crate) struct ExportArgs {
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// The format of the rows. Default: by the file's extension, otherwise csv, or jsonl with -o json.
-    #[arg(long = "format", value_name = "FORMAT", value_enum)]
+    #[arg(long = "format", value_name = "FORMAT")]
     row_format: Option<RowFormat>,
     #[command(flatten)]
     readiness: ReadinessArgs,
@@ -251,7 +249,7 @@ impl ExportArgs {
         let file = path.map(PrivateFile::create).transpose()?;
 
         let node = self.node.connect().await?;
-        let mut export = Export::start(&node, request).await.map_err(Failure::from)?;
+        let mut export = Export::start(&node, request).await?;
         let was_ready = export.source().readiness.ready;
         self.readiness.check_source(export.source())?;
         warn_of(export.unheard());
@@ -283,11 +281,15 @@ impl ExportArgs {
 
         if let Some(file) = file {
             let file = file.finish()?.display().to_string();
-            output.result(&Exported {
-                file,
-                rows,
-                source: export.source(),
-            })?;
+            let text = format!("wrote {} to {file}", counted(rows, "row"));
+            output.result_as(
+                &Exported {
+                    file,
+                    rows,
+                    source: export.source(),
+                },
+                text,
+            )?;
         }
         Ok(Exit::Done)
     }
@@ -313,11 +315,5 @@ impl ExportArgs {
                 Format::Csv
             }),
         }
-    }
-}
-
-impl fmt::Display for Exported<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "wrote {} to {}", counted(self.rows, "row"), self.file)
     }
 }

@@ -16,8 +16,7 @@ use serde::Serialize;
 
 use super::export::{ExposureArgs, PeriodArgs};
 use crate::client::{BorrowerArgs, NodeArgs, OptionalPersonArgs, PurposeArgs, ReadinessArgs};
-use crate::exit::say;
-use crate::exit::warn_of;
+use crate::exit::{say, warn_of};
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
@@ -89,7 +88,7 @@ pub(crate) struct ReportArgs {
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// The language of the page. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
     #[command(flatten)]
     readiness: ReadinessArgs,
@@ -123,9 +122,7 @@ impl ReportCommand {
                 };
 
                 let node = common.node.connect().await?;
-                let report = PersonReport::fetch(&node, &request)
-                    .await
-                    .map_err(Failure::from)?;
+                let report = PersonReport::fetch(&node, &request).await?;
                 common.readiness.check_source(&report.source)?;
                 for limitation in &report.limitations {
                     say(&format!(
@@ -143,9 +140,7 @@ impl ReportCommand {
                 };
 
                 let node = common.node.connect().await?;
-                let report = MonthReport::fetch(&node, &request)
-                    .await
-                    .map_err(Failure::from)?;
+                let report = MonthReport::fetch(&node, &request).await?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, MonthReport::html, file, output)
             }
@@ -153,9 +148,7 @@ impl ReportCommand {
                 let request = selection.request(by, why, &common.node).await?;
 
                 let node = common.node.connect().await?;
-                let report = ExposureReport::fetch(&node, &request)
-                    .await
-                    .map_err(Failure::from)?;
+                let report = ExposureReport::fetch(&node, &request).await?;
                 common.readiness.check_source(&report.source)?;
                 warn_of(report.source.unheard());
                 common.write(&report, ExposureReport::html, file, output)
@@ -167,21 +160,18 @@ impl ReportCommand {
                 ..
             } => {
                 let (from, to) = period.bounds(&common.node).await?;
-                let window_days = *window_days;
-                let bad_days = *bad_days;
+
                 let request = v1::ReportResultsRequest {
                     from,
                     to,
-                    window_days,
-                    bad_days,
+                    window_days: *window_days,
+                    bad_days: *bad_days,
                     by,
                     why,
                 };
 
                 let node = common.node.connect().await?;
-                let report = ResultsReport::fetch(&node, &request)
-                    .await
-                    .map_err(Failure::from)?;
+                let report = ResultsReport::fetch(&node, &request).await?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, ResultsReport::html, file, output)
             }

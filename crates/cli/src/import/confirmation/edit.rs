@@ -7,6 +7,7 @@ use interlock_admin::wording::printable;
 use interlock_i18n::Language::English;
 use interlock_i18n::msg;
 use interlock_import::{Choice, Control, Draft, Entry, Section, Source};
+use itertools::Itertools as _;
 
 use super::super::failure;
 use super::{numbered, read_line};
@@ -131,15 +132,12 @@ async fn choose_one(draft: &mut Draft, entry: &Entry, menu: Menu) -> Result<(), 
 
 /// The choices are made by their numbers, and 0 chooses none.
 async fn choose_several(draft: &mut Draft, entry: &Entry) -> Result<(), Failure> {
-    let numbers = || (1_usize..).zip(&entry.choices);
     let lines: Vec<_> = entry.choices.iter().map(line).collect();
     let mut menu = introduction(entry, &lines) + "  0  none\n";
-    let current: Vec<_> = numbers()
-        .filter(|it| entry.has_chosen(it.1))
-        .map(|it| it.0.to_string())
-        .collect();
+    let chosen = entry.choices.iter().positions(|it| entry.has_chosen(it));
+    let current = chosen.map(|index| index + 1).join(", ");
     if !current.is_empty() {
-        let _ = writeln!(menu, "Your answer replaces: {}", current.join(", "));
+        let _ = writeln!(menu, "Your answer replaces: {current}");
     }
 
     let (most, expected) = match entry.control {

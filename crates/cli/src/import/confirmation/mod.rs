@@ -11,6 +11,7 @@ use std::env;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::quoted;
 use interlock_import::{Draft, Entry, Error, Example, Input, Map, Source};
+use itertools::Itertools as _;
 
 use self::edit::Menu;
 use self::view::{Scope, Screen};
@@ -48,9 +49,7 @@ pub(crate) fn require_terminal() -> Result<(), Failure> {
 pub(crate) fn advice(options: &[&str], draft_option: &str) -> String {
     let added = [options, &["--confirm-map"]].concat();
     let given = env::args_os().skip(1).map(|it| quoted(it.as_ref()));
-    let kept: Vec<_> = given
-        .filter(|it| it != "--yes" && !added.contains(&it.as_str()))
-        .collect();
+    let mut kept = given.filter(|it| it != "--yes" && !added.contains(&it.as_str()));
     format!(
         "to confirm the map, edit the draft from {draft_option}, or run this in a terminal: interlock {} {}",
         kept.join(" "),
@@ -135,11 +134,9 @@ async fn read_command(screen: &Screen<'_>) -> Result<Command, Failure> {
         (screen.scope == Scope::Changes, "a shows all"),
         (true, "n stops"),
     ];
-    let keys: Vec<_> = keys
+    let mut keys = keys
         .iter()
-        .filter(|(applies, _)| *applies)
-        .map(|(_, key)| *key)
-        .collect();
+        .filter_map(|(applies, key)| applies.then_some(key));
     let request = format!("{}: ", keys.join(", "));
     let mut text = format!("{screen}\n{request}");
     loop {

@@ -131,7 +131,7 @@ fn row(entry: &Entry) -> Option<(&'static [&'static str], Vec<String>)> {
 /// The line that names the file's format and encoding.
 pub(super) fn description(draft: &Draft) -> String {
     let description = draft.description();
-    description.map_or_else(String::new, |it| format!("File: {}", it.text(English)))
+    description.map_or_default(|it| format!("File: {}", it.text(English)))
 }
 
 pub(super) fn samples(values: &[String]) -> String {

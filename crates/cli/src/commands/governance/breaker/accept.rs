@@ -24,10 +24,10 @@ Example:
   interlock breaker accept acme/1 4711")]
 pub(crate) struct Accept {
     /// The record's feed: MEMBER/FEED.
-    #[arg(value_name = "FEED", value_parser = term::feed)]
+    #[arg(value_parser = term::feed)]
     feed: FeedId,
     /// The record's sequence number.
-    #[arg(value_name = "SEQUENCE", value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     sequence: u64,
     #[command(flatten)]
     consent: Consent,

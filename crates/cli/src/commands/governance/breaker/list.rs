@@ -23,7 +23,7 @@ Example:
   interlock breaker list --member acme -o json | jq '.records[].sequence'")]
 pub(crate) struct List {
     /// Only this member's records.
-    #[arg(long, value_name = "MEMBER")]
+    #[arg(long)]
     member: Option<MemberId>,
     /// Maximum number of records, newest first within each feed.
     #[arg(long, value_name = "COUNT", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
@@ -45,8 +45,7 @@ impl List {
             page_token: self.page.unwrap_or_default(),
         };
         let node = self.node.connect().await?;
-        output.result(&node.list_held(request).await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.list_held(request).await?.shown())
     }
 }
 
@@ -59,12 +58,12 @@ impl Render for HeldPage {
         let mut table = Table::new(&titles).right(&["SEQUENCE", "FLAGS", "GROUPS NEEDED"]);
         for row in &self.records {
             let released = row.released_by.join(", ");
-            table.row([
-                row.feed.clone(),
-                row.sequence.to_string(),
-                row.flags.to_string(),
-                row.needed.to_string(),
-                if released.is_empty() {
+            table.add(&[
+                &row.feed,
+                &row.sequence,
+                &row.flags,
+                &row.needed,
+                &if released.is_empty() {
                     "-".to_owned()
                 } else {
                     released

@@ -132,7 +132,7 @@ impl Apply {
         }
 
         let id = charter.id();
-        let held_before = chain.charters.chain().iter().any(|held| held.id() == id);
+        let held_before = chain.holds(id);
         warn_of_policy(&charter, say);
         let document = SignedCharter {
             document: charter.text.clone(),
@@ -174,7 +174,7 @@ impl Apply {
         }
 
         let newest = after.charters.newest().version;
-        let holds = after.charters.chain().iter().any(|held| held.id() == id);
+        let holds = after.holds(id);
         let is_new = |member: &MemberId| !previous.members.contains_key(member);
         output.result(&Applied {
             version: charter.version,
@@ -192,7 +192,7 @@ impl Apply {
             late_option: late_option(None, &charter),
             new_members: charter.members.keys().copied().filter(is_new).collect(),
         })?;
-        Ok(if holds { Exit::Done } else { Exit::No })
+        Ok(Exit::done_if(holds))
     }
 
     /// Checks the files before it connects, and then adds what the node has.
@@ -296,13 +296,13 @@ async fn send(
     node: &Client,
     charter: &Charter,
     signatures: &[CharterSignature],
-) -> anyhow::Result<Result<u32, String>> {
+) -> anyhow::Result<Result<(), String>> {
     let request = v1::ApplyCharterRequest {
         document: charter.text.clone().into_bytes(),
         signatures: signatures.iter().map(Into::into).collect(),
     };
     match node.call(&request).await {
-        Ok(response) => Ok(Ok(response.version)),
+        Ok(_) => Ok(Ok(())),
         Err(Error::Refused { refusal, .. })
             if matches!(
                 refusal.code,

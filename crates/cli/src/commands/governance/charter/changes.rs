@@ -90,21 +90,7 @@ impl FromStr for Retirement {
                 last: None,
             });
         };
-        let last = match last.split_once(':') {
-            None if last == "0" => Some(LastHead {
-                sequence: 0,
-                id: None,
-            }),
-            None => None,
-            Some((sequence, id)) => match (sequence.parse::<u64>(), id.parse()) {
-                (Ok(sequence), Ok(id)) if sequence > 0 => Some(LastHead {
-                    sequence,
-                    id: Some(id),
-                }),
-                _ => None,
-            },
-        };
-        let last = last.ok_or_else(|| {
+        let last = last_head(last).ok_or_else(|| {
             format!("expected MEMBER/FEED=SEQUENCE:RECORD-ID, or =0 for none, got {text:?}")
         })?;
         Ok(Self {
@@ -112,6 +98,21 @@ impl FromStr for Retirement {
             last: Some(last),
         })
     }
+}
+
+/// `SEQUENCE:ID`, or `0`.
+fn last_head(text: &str) -> Option<LastHead> {
+    if text == "0" {
+        return Some(LastHead {
+            sequence: 0,
+            id: None,
+        });
+    }
+    let (sequence, id) = text.split_once(':')?;
+    Some(LastHead {
+        sequence: sequence.parse().ok().filter(|it| *it > 0)?,
+        id: Some(id.parse().ok()?),
+    })
 }
 
 /// A feed's quota: `MEMBER/FEED=FLAGS/WINDOW`, or `=none`.

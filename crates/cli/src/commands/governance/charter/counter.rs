@@ -39,11 +39,9 @@ impl CounterChanges {
     ) -> anyhow::Result<()> {
         let named = known.newest().counter;
         // A displaced version's counter is kept once members have switched to it.
-        let kept = match known {
-            CharterFile::Chain(chain) if next.resolves_conflict() => {
-                named.or(chain.charters.counter_at(issued_at))
-            }
-            CharterFile::Chain(_) | CharterFile::Document(_) => named,
+        let kept = match known.charters() {
+            Some(charters) if next.resolves_conflict() => named.or(charters.counter_at(issued_at)),
+            _ => named,
         };
 
         let from = from.map(|it| it.from(issued_at));

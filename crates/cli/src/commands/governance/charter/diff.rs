@@ -24,10 +24,8 @@ Example:
   interlock charter diff charter.toml v2.toml")]
 pub(crate) struct Diff {
     /// The old version.
-    #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new version.
-    #[arg(value_name = "NEW")]
     new: PathBuf,
 }
 
@@ -42,20 +40,19 @@ impl Diff {
     pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let old = CharterFile::read(&self.old)?;
         let new = CharterFile::read(&self.new)?;
-        if let CharterFile::Chain(chain) = &old {
-            warn_of_discarded(&chain.charters, new.newest(), say);
+        if let Some(charters) = old.charters() {
+            warn_of_discarded(charters, new.newest(), say);
         }
         let old = old.newest();
         let new = new.newest();
         warn_of_policy(new, say);
         note_superseding(old, new, say);
         let changes = changes(old, new);
-        output.result(&Difference {
+        output.finish(&Difference {
             from: old.version,
             to: new.version,
             changes,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

@@ -1,6 +1,5 @@
 //! `interlock charter export`.
 
-use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -40,29 +39,22 @@ impl Export {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let chain = Chain::fetch(&self.node.connect().await?).await?;
         write_charters(&self.out, &chain.signed)?;
-        output.result(&Exported {
-            file: self.out,
-            consortium: chain.charters.consortium().to_string(),
-            versions: chain.signed.len(),
-            newest: chain.charters.newest().version,
-        })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for Exported {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            file,
-            consortium,
-            versions,
-            newest,
-        } = self;
-        let versions = counted(*versions, "version");
-        let file = file.display();
-        write!(
-            f,
-            "{versions} of consortium {consortium}, version {newest} holds: in {file}"
+        let consortium = chain.charters.consortium().to_string();
+        let versions = chain.signed.len();
+        let newest = chain.charters.newest().version;
+        let text = format!(
+            "{} of consortium {consortium}, version {newest} holds: in {}",
+            counted(versions, "version"),
+            self.out.display()
+        );
+        output.finish_as(
+            &Exported {
+                file: self.out,
+                consortium,
+                versions,
+                newest,
+            },
+            text,
         )
     }
 }

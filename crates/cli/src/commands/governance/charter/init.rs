@@ -1,6 +1,5 @@
 //! `interlock charter init`.
 
-use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -88,11 +87,14 @@ impl Init {
         check_new_keys(&charter, None)?;
         write_public(&out, &charter.text)?;
         warn_founders(&charter, say);
-        output.result(&Written {
-            file: out.clone(),
-            consortium: charter.id().to_string(),
-            members: charter.members.len(),
-        })?;
+        output.result_as(
+            &Written {
+                file: out.clone(),
+                consortium: charter.id().to_string(),
+                members: charter.members.len(),
+            },
+            charter.id(),
+        )?;
         if charter.counter.is_some() {
             output.next_step(&format!(
                 "send {} to every member, and compare this hash with theirs (interlock charter show FILE)",
@@ -135,34 +137,20 @@ impl Init {
             from: now(),
         });
 
-        let Self {
-            name,
-            mut members,
-            member_files,
-            quorum,
-            release_k,
-            max_clock_skew,
-            ..
-        } = self;
-        for file in &member_files {
+        let mut members = self.members;
+        for file in &self.member_files {
             members.push(MemberLine::read(file)?);
         }
 
         FirstCharter {
-            name,
+            name: self.name,
             counter,
             members,
-            quorum,
-            release_k,
-            max_clock_skew,
+            quorum: self.quorum,
+            release_k: self.release_k,
+            max_clock_skew: self.max_clock_skew,
         }
         .with_policy(&policy, &pepper)
-    }
-}
-
-impl fmt::Display for Written {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.consortium)
     }
 }
 

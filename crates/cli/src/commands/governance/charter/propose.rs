@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
 use interlock_admin::charter::{
-    MemberLine, NewerRules, NextDocument, RulesSupport, check_next_policy, inline, last_item,
-    note_default_date, note_departure, quota_item, replaced_by, schedule, warn_of_early_pepper,
-    warn_of_other_versions, warn_of_policy, with_hints,
+    MemberLine, NewerRules, NextDocument, RulesSupport, check_next_policy, inline, last_head,
+    last_item, note_default_date, note_departure, quota_item, replaced_by, schedule,
+    warn_of_early_pepper, warn_of_other_versions, warn_of_policy, with_hints,
 };
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
@@ -17,8 +17,8 @@ use interlock_admin::membership::JoinRequest;
 use interlock_admin::public_key::check_new_keys;
 use interlock_admin::secret::{read_secret, write_public};
 use interlock_admin::times::Moment;
-use interlock_record::{FeedId, FeedNumber, MemberId, Pepper, PublicKey, RecordId};
-use interlock_rules::charter::{Charter, LastHead, Status};
+use interlock_record::{FeedId, MemberId, Pepper, PublicKey};
+use interlock_rules::charter::{Charter, Charters, LastHead, Status};
 use interlock_rules::policy::Policy;
 use interlock_wire::v1;
 use toml_edit::{Array, Item, value};
@@ -114,14 +114,14 @@ struct MemberChanges {
     #[arg(long, value_name = "FEED")]
     trustee: Vec<Trusteeship>,
     /// Change a quota: MEMBER/FEED=FLAGS/WINDOW, or =none.
-    #[arg(long, value_name = "QUOTA")]
+    #[arg(long)]
     quota: Vec<FeedQuota>,
     /// Grant a one-time allowance on top of the quota: MEMBER/FEED=FLAGS:FROM:UNTIL, where FROM and
     /// UNTIL are times or +DURATION.
     #[arg(long, value_name = "ALLOWANCE")]
     allow: Vec<FeedAllowance>,
     /// Change a member's group: MEMBER=GROUP.
-    #[arg(long, value_name = "GROUP", value_parser = of_text)]
+    #[arg(long, value_parser = of_text)]
     group: Vec<Of<String>>,
     /// Change a member's address: MEMBER=HOST:PORT.
     #[arg(long = "address", value_name = "ADDRESS", value_parser = of_text)]
@@ -170,16 +170,15 @@ impl Propose {
             None => CharterFile::Chain(Chain::fetch(&self.node.connect().await?).await?),
         };
         let previous = known.newest().clone();
-        let requests = self.members.join.iter();
-        let requests: Vec<JoinRequest> = requests
-            .map(|file| JoinRequest::read(file, known.consortium()))
-            .collect::<anyhow::Result<_>>()?;
+        let requests = self
+            .members
+            .join
+            .iter()
+            .map(|file| JoinRequest::read(file, known.consortium()));
+        let requests = requests.collect::<anyhow::Result<Vec<_>>>()?;
         let charter = self.draft(&known, &requests).await?;
 
-        let charters = match &known {
-            CharterFile::Chain(chain) => Some(&chain.charters),
-            CharterFile::Document(_) => None,
-        };
+        let charters = known.charters();
         let replaced = charters.map_or(&previous, |it| replaced_by(it, &charter));
         let charter = with_hints(charter, &previous, replaced)?;
 
@@ -222,11 +221,10 @@ impl Propose {
             })?);
         }
 
-        output.result(&Proposed {
+        output.finish(&Proposed {
             file: self.out,
             ..proposed
-        })?;
-        Ok(Exit::Done)
+        })
     }
 
     /// The next version, with the requested changes and these new members.
@@ -247,8 +245,7 @@ impl Propose {
         } else {
             schedule::choose(asked_from, previous, issued_at, say)?
         };
-        next.set("issued_at", value(issued_at.to_string()));
-        next.set("effective_from", value(effective_from.to_string()));
+        next.set_dates(issued_at, effective_from);
         if self.resolves {
             next.set("resolves", rivals(known)?);
         }
@@ -266,9 +263,7 @@ impl Propose {
         self.counter
             .apply(known, counter_from, issued_at, &mut next)?;
 
-        let charter = Charter::parse("the draft", &next.text()).map_err(|error| {
-            Failure::bad_input(format!("the version would be refused: {}", error.message))
-        })?;
+        let charter = next.parse()?;
         charter.may_follow(previous).map_err(|error| {
             Failure::bad_input(format!("the version would be refused: {error}"))
         })?;
@@ -354,20 +349,7 @@ impl Propose {
             .await?
             .frontier;
         for feed in open {
-            let head = heads.iter().find(|head| {
-                head.member == feed.member.as_str() && FeedNumber(head.feed) == feed.number
-            });
-            let last = head.map_or(
-                LastHead {
-                    sequence: 0,
-                    id: None,
-                },
-                |head| LastHead {
-                    sequence: head.sequence,
-                    id: RecordId::from_slice(&head.head),
-                },
-            );
-            ends.insert(feed, last);
+            ends.insert(feed, last_head(&heads, feed));
         }
         Ok(ends)
     }
@@ -396,7 +378,7 @@ impl MemberChanges {
             (&self.reinstate, Status::Active),
         ] {
             for member in members {
-                next.set_member(*member, "status", value(status.name()))?;
+                next.set_member(*member, "status", status.name())?;
             }
         }
 
@@ -420,17 +402,13 @@ impl MemberChanges {
             next.set_feed(*feed, "quota", quota)?;
         }
 
-        self.describe(next)
-    }
-
-    fn describe(&self, next: &mut NextDocument) -> anyhow::Result<()> {
         for (key, texts) in [
             ("group", &self.group),
             ("address", &self.member_address),
             ("borrower_contact", &self.borrower_contact),
         ] {
             for text in texts {
-                next.set_member(text.member, key, value(text.what.as_str()))?;
+                next.set_member(text.member, key, text.what.as_str())?;
             }
         }
         for (key, keys) in [
@@ -438,7 +416,7 @@ impl MemberChanges {
             ("recovery_key", &self.recovery_key),
         ] {
             for new in keys {
-                next.set_member(new.member, key, value(new.what.to_string()))?;
+                next.set_member(new.member, key, new.what.to_string())?;
             }
         }
         Ok(())
@@ -460,9 +438,9 @@ impl CommonChanges {
             let pepper = Pepper::from_bytes(*read_secret(file)?);
             next.set(
                 "pepper_epoch",
-                value(schedule::next_pepper_epoch(known, pepper.check())),
+                schedule::next_pepper_epoch(known, pepper.check()),
             );
-            next.set("pepper_check", value(pepper.check().to_string()));
+            next.set("pepper_check", pepper.check().to_string());
         }
         let numbers = [
             ("rules", self.rules),
@@ -471,7 +449,7 @@ impl CommonChanges {
         ];
         for (key, number) in numbers {
             if let Some(number) = number {
-                next.set(key, value(i64::from(number)));
+                next.set(key, i64::from(number));
             }
         }
         Ok(())
@@ -479,15 +457,10 @@ impl CommonChanges {
 }
 
 /// The hashes of the versions that are in conflict.
-fn rivals(known: &CharterFile) -> Result<Item, Failure> {
-    let rivals = match known {
-        CharterFile::Chain(chain) => Some(chain.charters.next_resolves()),
-        CharterFile::Document(_) => None,
-    };
+fn rivals(known: &CharterFile) -> Result<Array, Failure> {
+    let rivals = known.charters().map(Charters::next_resolves);
     let rivals = rivals.filter(|ids| !ids.is_empty()).ok_or_else(|| {
         Failure::bad_input("--resolves: there are no conflicting versions to resolve")
     })?;
-    Ok(value(
-        rivals.iter().map(ToString::to_string).collect::<Array>(),
-    ))
+    Ok(rivals.iter().map(ToString::to_string).collect())
 }

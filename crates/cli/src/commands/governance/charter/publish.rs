@@ -33,7 +33,6 @@ Example:
   interlock charter publish v2.toml")]
 pub(crate) struct Publish {
     /// The draft.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
     #[command(flatten)]
     outdated: OutdatedArgs,
@@ -76,12 +75,11 @@ impl Publish {
         warn_if_distant(&draft, say);
         let published = Some(publish(&node, &self.node, previous, &draft).await?);
         let proposed = Proposed::new(previous, &draft, newer_rules);
-        output.result(&Proposed {
+        output.finish(&Proposed {
             file: Some(self.file),
             published,
             ..proposed
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

@@ -106,7 +106,7 @@ impl Review {
 
         let option = self.node.option();
         let late = self.late_option_for_signer(previous, &draft);
-        output.result(&ReviewedDraft {
+        output.finish(&ReviewedDraft {
             version: draft.version,
             hash: draft.id().to_string(),
             effective_from: draft.effective_from.map(LocalTime),
@@ -129,8 +129,7 @@ impl Review {
                     &option,
                 ),
             },
-        })?;
-        Ok(Exit::Done)
+        })
     }
 
     async fn list(&self, output: &mut Output) -> anyhow::Result<Exit> {

@@ -11,6 +11,7 @@ use interlock_admin::times::LocalTime;
 use interlock_admin::wording::{counted, or_dash, short};
 use interlock_record::MemberId;
 use interlock_rules::charter::{Charter, CounterTerms, LastHead, Member};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -28,7 +29,6 @@ Example:
   interlock charter show --node unix:/run/interlock.sock")]
 pub(crate) struct Show {
     /// A charter version or chain; - reads stdin. Default: the node's chain.
-    #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
     #[command(flatten)]
     node: NodeArgs,
@@ -133,11 +133,10 @@ impl Show {
             view.counter = chain.charters.counter().map(Into::into);
             view.versions = versions(chain);
             let rivals = chain.charters.rivals();
-            let rivals = rivals.map(|rivals| rivals.ids.iter().map(ToString::to_string).collect());
-            view.rivals = rivals.unwrap_or_default();
+            view.rivals = rivals
+                .map_or_default(|rivals| rivals.ids.iter().map(ToString::to_string).collect());
         }
-        output.result(&view)?;
-        Ok(Exit::Done)
+        output.finish(&view)
     }
 }
 
@@ -146,11 +145,7 @@ fn versions(chain: &Chain) -> Vec<VersionRow> {
     known.sort_by_key(|charter| (charter.version, charter.id()));
     let row = |charter: &&Charter| {
         let [signed, signed_own] = chain.signed_by(charter).unwrap_or_default();
-        let holds = chain
-            .charters
-            .chain()
-            .iter()
-            .any(|held| held.id() == charter.id());
+        let holds = chain.holds(charter.id());
         VersionRow {
             version: charter.version,
             hash: charter.id().to_string(),
@@ -326,15 +321,15 @@ impl CharterView {
             "RECOVERY KEY",
         ];
         let mut table = Table::new(&titles);
-        let key = |key: &Option<String>| key.as_deref().map_or_else(|| "-".to_owned(), short);
+        let key = |key: &Option<String>| or_dash(key.as_deref().map(short));
         for row in &self.members {
-            table.row([
-                row.member.to_string(),
-                row.group.clone(),
-                row.status.to_owned(),
-                row.address.clone(),
-                key(&row.governance_key),
-                key(&row.recovery_key),
+            table.add(&[
+                &row.member,
+                &row.group,
+                &row.status,
+                &row.address,
+                &key(&row.governance_key),
+                &key(&row.recovery_key),
             ]);
         }
         table
@@ -356,14 +351,14 @@ impl CharterView {
                 Some((sequence, id)) => format!("{sequence}:{}", short(id)),
                 None => last.to_owned(),
             });
-            table.row([
-                row.member.to_string(),
-                row.feed.to_string(),
-                or_dash(row.quota.as_ref()),
-                or_dash(row.allowance.as_ref()),
-                or_dash(ended.as_ref()),
-                or_dash(row.trustee.as_ref()),
-                row.key.clone(),
+            table.add(&[
+                &row.member,
+                &row.feed,
+                &or_dash(row.quota.as_ref()),
+                &or_dash(row.allowance.as_ref()),
+                &or_dash(ended),
+                &or_dash(row.trustee),
+                &row.key,
             ]);
         }
         table
@@ -379,24 +374,19 @@ impl CharterView {
         ];
         let mut table = Table::new(&titles).right(&["VERSION"]);
         for row in &self.versions {
-            let signed: Vec<&str> = row
-                .signed
-                .union(&row.signed_own)
-                .map(String::as_str)
-                .collect();
             table.row([
                 row.version.to_string(),
                 short(&row.hash),
                 if row.superseded {
                     "superseded".to_owned()
                 } else {
-                    or_dash(row.effective_from.as_ref())
+                    or_dash(row.effective_from)
                 },
                 if row.holds { "yes" } else { "no" }.to_owned(),
                 if row.version == 1 {
                     "-".to_owned()
                 } else {
-                    signed.join(", ")
+                    row.signed.union(&row.signed_own).join(", ")
                 },
             ]);
         }

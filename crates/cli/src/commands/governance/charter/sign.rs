@@ -35,10 +35,9 @@ Example:
   interlock charter sign v2.json --member acme --key /media/safe/acme/governance.key --out acme.sig")]
 pub(crate) struct Sign {
     /// The draft to sign.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The signing member.
-    #[arg(long, value_name = "MEMBER")]
+    #[arg(long)]
     member: MemberId,
     /// The member's governance key.
     #[arg(long, value_name = "FILE")]
@@ -128,7 +127,7 @@ impl Sign {
 
         let entry = serde_json::to_string(&SignatureEntry::from(&signature))?;
         write_public(&self.out, &format!("{entry}\n"))?;
-        output.result(&Signed {
+        output.finish(&Signed {
             file: self.out,
             member: self.member,
             role: role.name(),
@@ -139,8 +138,7 @@ impl Sign {
             verified,
             document: self.file,
             late_option,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

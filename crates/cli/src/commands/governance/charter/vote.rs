@@ -1,6 +1,5 @@
 //! `interlock charter vote`.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -17,6 +16,7 @@ use interlock_client::Client;
 use interlock_record::MemberId;
 use interlock_rules::charter::CharterSignature;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
@@ -35,7 +35,6 @@ Example:
   interlock charter vote acme.sig")]
 pub(crate) struct Vote {
     /// A signature written by `charter sign`.
-    #[arg(value_name = "SIGNATURE")]
     signature: PathBuf,
     /// The member that receives it. Required if several have published the same draft.
     #[arg(long, value_name = "MEMBER")]
@@ -107,7 +106,7 @@ impl Vote {
             None => format!("  the draft has just closed: interlock charter show{option}"),
         };
 
-        output.result(&CastVote {
+        output.finish(&CastVote {
             member: signature.member,
             version: draft.version,
             hash: &draft.hash,
@@ -118,8 +117,7 @@ impl Vote {
             queued: latest.is_some_and(|it| it.vote_undelivered)
                 && after.problems.unreachable_members.contains(&draft.proposer),
             next_step,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 
     /// A signature file does not name its draft, so the signature is tried against each open one.
@@ -156,7 +154,7 @@ impl Vote {
             None => None,
         };
         chosen.copied().ok_or_else(|| {
-            let proposers: Vec<&str> = signed.iter().map(|it| it.proposer.as_str()).collect();
+            let mut proposers = signed.iter().map(|it| &it.proposer);
             Failure::bad_input(format!(
                 "use --proposer to name a member that has published this draft: {}",
                 proposers.join(", ")
@@ -167,10 +165,7 @@ impl Vote {
 
 /// Whether the draft replaces the key that signed, and its own quorum still needs the new one.
 fn lacks_new_key(draft: &OpenDraft, signature: &CharterSignature) -> bool {
-    let Ok(charter) = draft.charter() else {
-        return false;
-    };
-    let Some(quorum) = draft.signed.last() else {
+    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else {
         return false;
     };
 
@@ -205,13 +200,8 @@ async fn signed_rivals(
     };
     let is_signed_rival =
         |it: &&OpenDraft| it.hash != draft.hash && it.signers.iter().any(in_group);
-    let rivals: BTreeSet<String> = open
-        .drafts
-        .iter()
-        .filter(is_signed_rival)
-        .map(|it| it.hash.clone())
-        .collect();
-    Ok(rivals.into_iter().collect())
+    let rivals = open.drafts.iter().filter(is_signed_rival);
+    Ok(rivals.map(|it| it.hash.clone()).sorted().dedup().collect())
 }
 
 impl fmt::Display for CastVote<'_> {

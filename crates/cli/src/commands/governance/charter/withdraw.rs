@@ -1,7 +1,5 @@
 //! `interlock charter withdraw`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::charter::{HashPrefix, OpenDrafts};
 use interlock_admin::exit::{Exit, Failure};
@@ -53,32 +51,24 @@ impl Withdraw {
             hash: draft.hash_bytes.clone(),
         })
         .await?;
-        output.result(&Withdrawn {
-            version: draft.version,
-            hash: &draft.hash,
-            signers: &draft.signers,
-        })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for Withdrawn<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(
-            f,
-            "draft {} of version {} is withdrawn",
-            short(self.hash),
-            self.version
-        )?;
-        if !self.signers.is_empty() {
-            writeln!(
-                f,
-                "copies of its signatures stay valid until another version is applied"
-            )?;
-        }
-        write!(
-            f,
-            "\nnext:\n  to replace it, run `interlock charter propose --publish` with your changes"
+        let copies = if draft.signers.is_empty() {
+            ""
+        } else {
+            "copies of its signatures stay valid until another version is applied\n"
+        };
+        let next = "to replace it, run `interlock charter propose --publish` with your changes";
+        let text = format!(
+            "draft {} of version {} is withdrawn\n{copies}\nnext:\n  {next}",
+            short(&draft.hash),
+            draft.version
+        );
+        output.finish_as(
+            &Withdrawn {
+                version: draft.version,
+                hash: &draft.hash,
+                signers: &draft.signers,
+            },
+            text,
         )
     }
 }

@@ -235,17 +235,17 @@ impl IndependenceView {
         let right = ["FLAGS", "LED", "CHANCE", "EXPLAINED", "FIRST", "P BELOW"];
         let mut table = Table::new(&titles).right(&right);
         for pair in &self.pairs {
-            table.row([
-                pair.follower.clone(),
-                pair.source.clone(),
-                pair.says(),
-                pair.flags.to_string(),
-                percent(pair.led_permille),
-                percent(pair.chance_permille),
-                percent(pair.explained_permille),
-                percent(pair.first_permille),
-                pair.lags(),
-                format!("{:.0e}", pair.probability),
+            table.add(&[
+                &pair.follower,
+                &pair.source,
+                &pair.says(),
+                &pair.flags,
+                &percent(pair.led_permille),
+                &percent(pair.chance_permille),
+                &percent(pair.explained_permille),
+                &percent(pair.first_permille),
+                &pair.lags(),
+                &format!("{:.0e}", pair.probability),
             ]);
         }
         table

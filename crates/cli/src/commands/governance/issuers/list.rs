@@ -5,6 +5,7 @@ use std::fmt;
 use interlock_admin::times::{LocalTime, time};
 use interlock_admin::wording::or_dash;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::seen::Seen;
@@ -78,21 +79,16 @@ impl fmt::Display for ListView {
         let mut table = Table::new(&titles).right(&["RECORDS", "FLAGS", "ECHOES"]);
 
         for issuer in &self.issuers {
-            let feeds: Vec<String> = issuer
-                .feeds
-                .iter()
-                .map(|feed| feed.feed.to_string())
-                .collect();
             let records: u64 = issuer.feeds.iter().map(|feed| feed.sequence).sum();
-            table.row([
-                issuer.member.clone(),
-                issuer.name.clone(),
-                issuer.group.clone(),
-                feeds.join(","),
-                records.to_string(),
-                issuer.flags.to_string(),
-                issuer.echoes.to_string(),
-                or_dash(issuer.last_record_at.as_ref()),
+            table.add(&[
+                &issuer.member,
+                &issuer.name,
+                &issuer.group,
+                &issuer.feeds.iter().map(|feed| feed.feed).join(","),
+                &records,
+                &issuer.flags,
+                &issuer.echoes,
+                &or_dash(issuer.last_record_at),
             ]);
         }
         write!(f, "{table}")

@@ -64,8 +64,7 @@ impl Issuers {
                 let groups = witnesses::groups(&self.groups, &view.groups)?;
                 view.locks = Some(witnesses::count(&events, &self.witnesses, &groups)?);
             }
-            output.result(&view)?;
-            return Ok(Exit::Done);
+            return output.finish(&view);
         }
         let (seen, issuers) = Seen::of_node(&self.node.connect().await?).await?;
         if self.independence {

@@ -1,11 +1,9 @@
 //! `interlock counter confirm`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_record::MemberId;
-use serde::Serialize;
+use serde_json::json;
 
 use super::CounterArgs;
 use crate::output::Output;
@@ -25,11 +23,6 @@ pub(crate) struct Confirm {
     counter: CounterArgs,
 }
 
-#[derive(Serialize)]
-struct ConfirmedMember {
-    member: MemberId,
-}
-
 impl Confirm {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (_, options) = self.counter.open()?;
@@ -39,13 +32,9 @@ impl Confirm {
                 format!("the counter is not waiting for {member}: see `interlock counter doctor`");
             return Err(Failure::bad_input(why).into());
         }
-        output.result(&ConfirmedMember { member })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for ConfirmedMember {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "confirmed the entries of {}", self.member)
+        output.finish_as(
+            &json!({ "member": member }),
+            format!("confirmed the entries of {member}"),
+        )
     }
 }

@@ -22,7 +22,7 @@ pub(crate) struct CounterDoctor {
     #[command(flatten)]
     counter: CounterArgs,
     /// Language of the findings. Default: from LANG.
-    #[arg(long, value_name = "LANG", value_parser = language::parser())]
+    #[arg(long, value_parser = language::parser())]
     lang: Option<Language>,
 }
 

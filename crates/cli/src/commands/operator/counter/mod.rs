@@ -9,11 +9,11 @@ mod setup;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use interlock_admin::exit::Exit;
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_counter::{Config, Options, StoreError};
 use interlock_node_transport::config::{ConfigFile, DEFAULT_COUNTER_PATH};
 
-use super::node::{bad_input, warn_of_misspelled_variables};
+use super::node::warn_of_misspelled_variables;
 use crate::cli::block_on;
 use crate::output::Output;
 
@@ -40,7 +40,7 @@ impl CounterCommand {
         ended.map_err(|error| {
             // A service manager need not try again.
             let is_lasting = error.downcast_ref().is_some_and(StoreError::needs_operator);
-            if is_lasting { bad_input(&error) } else { error }
+            if is_lasting { bad_input(error) } else { error }
         })
     }
 }
@@ -55,13 +55,13 @@ pub(super) struct CounterArgs {
 impl CounterArgs {
     fn load(&self) -> anyhow::Result<Config> {
         warn_of_misspelled_variables::<Config>(ConfigFile::Counter);
-        Config::load(&self.config).map_err(|error| bad_input(&error))
+        Config::load(&self.config).map_err(bad_input)
     }
 
     /// Reads the configuration and the files that it names. Needs a runtime.
     pub(super) fn open(&self) -> anyhow::Result<(Config, Options)> {
         let config = self.load()?;
-        let options = config.options().map_err(|error| bad_input(&error))?;
+        let options = config.options().map_err(bad_input)?;
         Ok((config, options))
     }
 }

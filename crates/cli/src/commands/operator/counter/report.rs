@@ -5,9 +5,10 @@ use std::fmt;
 use clap::{ArgGroup, Args};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::LocalTime;
-use interlock_admin::wording::{counted, or_dash, printable, short};
+use interlock_admin::wording::{counted, or_dash, short};
 use interlock_counter::report::{self, Borrower, Dispute, Entry, ReportError};
 use interlock_record::{Digest, Time};
+use itertools::Itertools as _;
 
 use super::CounterArgs;
 use crate::output::Output;
@@ -49,7 +50,7 @@ impl Report {
             })
             .await
         {
-            Ok(report) => output.result(&report.shown()).map(|()| Exit::Done),
+            Ok(report) => output.finish(&report.shown()),
             Err(ReportError::Store(error)) => Err(error.into()),
             Err(error) => Err(Failure::bad_input(format!("{error}: see --shared")).into()),
         }
@@ -94,7 +95,7 @@ impl Render for report::Report {
                 time(dispute.since),
                 dispute.lender.name.clone(),
                 of,
-                or_dash(dispute.ground.as_ref()),
+                or_dash(dispute.ground),
                 result(dispute, self.at),
             ]
         });
@@ -120,7 +121,7 @@ fn section<const N: usize>(
     rows: impl Iterator<Item = [String; N]>,
 ) -> fmt::Result {
     let mut table = Table::new(&titles).indented(2);
-    rows.for_each(|row| table.row(row.map(|cell| printable(&cell))));
+    rows.for_each(|row| table.row(row));
     if table.is_empty() {
         write!(f, "\n\n{heading}: none")
     } else {
@@ -147,7 +148,7 @@ fn notes(entry: &Entry) -> String {
             .disproved_at
             .map(|at| format!("ended by a dispute {}", time(at))),
     ];
-    notes.into_iter().flatten().collect::<Vec<_>>().join("; ")
+    notes.iter().flatten().join("; ")
 }
 
 fn result(dispute: &Dispute, now: Time) -> String {

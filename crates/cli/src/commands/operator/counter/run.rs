@@ -2,7 +2,7 @@
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_admin::exit::Exit;
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_counter::Counter;
 use interlock_node_server::StartFailureKind;
 use interlock_node_server::runtime::service_manager;
@@ -11,7 +11,6 @@ use interlock_rules::charter::BadCharter;
 
 use super::CounterArgs;
 use crate::cli::block_on;
-use crate::commands::operator::node::bad_input;
 use crate::exit::say;
 use crate::logging::{LogArgs, log_to_stderr};
 use crate::output::Output;
@@ -50,9 +49,9 @@ impl Run {
         runtime
             .block_on(self.serve())
             .map_err(|error| match StartFailureKind::of(&error) {
-                Some(StartFailureKind::Lasting) => bad_input(&error),
+                Some(StartFailureKind::Lasting) => bad_input(error),
                 _ if error.is::<BadCharter>() => {
-                    bad_input(&error.context("cannot read the charter"))
+                    bad_input(error.context("cannot read the charter"))
                 }
                 _ => error,
             })?;
@@ -75,9 +74,7 @@ impl Run {
         let signals = stop_signal().context("cannot wait for signals")?;
         let config = self.counter.load()?;
         config.retired_keys.log();
-        let options = config
-            .options_to_start()
-            .map_err(|error| bad_input(&error))?;
+        let options = config.options_to_start().map_err(bad_input)?;
         let public_key = options.signer.public();
         let mut counter = Counter::start(options, &config.listen).await?;
         let monitor = counter.monitor(config.metrics.as_ref()).await?;

@@ -1,11 +1,10 @@
 //! `interlock counter key`, for a lender, and `interlock counter init`, for the operator.
 
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, Failure, bad_input};
 use interlock_admin::secret::{new_secret, write_secret};
 use interlock_admin::wording::quoted;
 use interlock_counter::{Config, Options};
@@ -16,7 +15,6 @@ use interlock_record::{Digest, PublicKey};
 use serde::Serialize;
 
 use super::CounterArgs;
-use crate::commands::operator::node::bad_input;
 use crate::exit::say;
 use crate::output::Output;
 
@@ -58,11 +56,15 @@ impl Key {
             .clone()
             .or(self.check)
             .expect("clap requires one of them");
-        let key = secret(&key_file, SecretAccess::Group).map_err(|error| bad_input(&error))?;
-        output.result(&KeyView {
-            key_file,
-            key_check: CounterKey::new(&key).check(),
-        })?;
+        let key = secret(&key_file, SecretAccess::Group).map_err(bad_input)?;
+        let key_check = CounterKey::new(&key).check();
+        output.result_as(
+            &KeyView {
+                key_file,
+                key_check,
+            },
+            key_check,
+        )?;
         if let Some(file) = &self.out {
             output.hint(&format!(
                 "pass --counter-key {} to `interlock charter init` or `charter propose`. Never give the file to the counter's operator",
@@ -70,12 +72,6 @@ impl Key {
             ))?;
         }
         Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for KeyView {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.key_check.fmt(f)
     }
 }
 
@@ -109,7 +105,7 @@ impl Init {
         // Only the old key can verify the members' copies.
         let options = match config.signing_key.try_exists() {
             Ok(false) if !self.recover => create_key(&config).await?,
-            _ => config.options().map_err(|error| bad_input(&error))?,
+            _ => config.options().map_err(bad_input)?,
         };
 
         if self.recover {
@@ -123,10 +119,18 @@ impl Init {
             _ => config.listen,
         };
         say("The database is ready. Give the members this table, with every instance's address:");
-        output.result(&MemberSettings {
-            addresses: vec![address],
-            public_key: options.signer.public(),
-        })?;
+        let addresses = vec![address];
+        let public_key = options.signer.public();
+        let table = format!(
+            "[counter]\naddresses = {addresses:?}\npublic_key = \"{public_key}\"\nkey = \"counter.key\""
+        );
+        output.result_as(
+            &MemberSettings {
+                addresses,
+                public_key,
+            },
+            table,
+        )?;
 
         let start = if self.counter.config == Path::new(DEFAULT_COUNTER_PATH) {
             "sudo systemctl enable --now interlock-counter".to_owned()
@@ -145,9 +149,7 @@ impl Init {
 async fn create_key(config: &Config) -> anyhow::Result<Options> {
     let seed = new_secret()?;
     let file = config.signing_key.display();
-    let options = config
-        .options_with(&seed)
-        .map_err(|error| bad_input(&error))?;
+    let options = config.options_with(&seed).map_err(bad_input)?;
     if options.is_initialised().await? {
         let why = format!(
             "{file} is missing, but the database already holds this counter: copy the key from another instance"
@@ -159,15 +161,4 @@ async fn create_key(config: &Config) -> anyhow::Result<Options> {
         "Created {file}. Back it up, and copy it to the other instances."
     ));
     Ok(options)
-}
-
-impl fmt::Display for MemberSettings {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            addresses,
-            public_key,
-        } = self;
-        writeln!(f, "[counter]\naddresses = {addresses:?}")?;
-        write!(f, "public_key = \"{public_key}\"\nkey = \"counter.key\"")
-    }
 }

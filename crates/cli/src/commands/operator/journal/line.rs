@@ -4,6 +4,7 @@ use interlock_admin::times::{LocalTime, time, with_local_times};
 use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::Scope;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use unicode_width::UnicodeWidthStr as _;
@@ -76,25 +77,25 @@ impl Line {
             return text;
         };
         let all = detail.iter().filter(|(_, value)| !is_nothing(value));
-        let all = all.map(|(key, value)| {
+        let mut all = all.map(|(key, value)| {
             let text = match value {
-                Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join(" "),
+                Value::Array(values) => values.iter().map(plain).join(" "),
                 value => plain(value),
             };
             format!("{key} {}", printable(&text))
         });
         match columns {
-            None => format!("{text}  {}", all.collect::<Vec<_>>().join("  ")),
+            None => format!("{text}  {}", all.join("  ")),
             Some(columns) => {
                 let lines = all.flat_map(|one| wrapped(&one, columns.saturating_sub(INDENT.len())));
-                let lines: Vec<String> = lines.map(|line| format!("\n{INDENT}{line}")).collect();
-                format!("{text}  entry {}{}", self.number, lines.concat())
+                let lines = lines.map(|line| format!("\n{INDENT}{line}")).join("");
+                format!("{text}  entry {}{lines}", self.number)
             }
         }
     }
 
     fn head(&self, about: &str) -> String {
-        let at = or_dash(self.recorded_at.as_ref());
+        let at = or_dash(self.recorded_at);
         let width = LocalTime::columns();
         let text = format!("{at:<width$}  {:<KIND_WIDTH$}  {about}", self.kind);
         text.trim_end().to_owned()

@@ -6,15 +6,13 @@ use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_admin::follow::next_message;
 use interlock_admin::times::LocalTime;
-use interlock_client::Client;
 use interlock_client::view::is_statement_entry;
 use interlock_engine::replica::JournalEvent;
 use interlock_wire::v1;
 use line::Line;
 
 use crate::client::NodeArgs;
-use crate::exit::say;
-use crate::exit::say_as_program;
+use crate::exit::{say, say_as_program};
 use crate::output::Output;
 use crate::screen;
 use crate::times::{self, TypedTime};
@@ -85,8 +83,12 @@ impl Journal {
                 output.flush()?;
             }
         }
-        let shown = self.show_all(&node, request, output).await?;
-        if shown == 0 && screen::is_for_people() {
+        let mut entries = node.stream(&request).await?;
+        let mut has_shown = false;
+        while let Some(entry) = entries.next().await? {
+            has_shown |= self.show(entry, output)?;
+        }
+        if !has_shown && screen::is_for_people() {
             let what = match (self.all, self.kinds.is_empty()) {
                 (false, true) => "nothing but accepted statements, if any (--all shows them)",
                 (true, _) => "nothing",
@@ -96,21 +98,6 @@ impl Journal {
             say(&format!("{what} since {}", LocalTime(since)));
         }
         Ok(Exit::Done)
-    }
-
-    /// Shows the entries that there are; says how many.
-    async fn show_all(
-        &self,
-        node: &Client,
-        request: v1::WatchJournalRequest,
-        output: &mut Output,
-    ) -> anyhow::Result<u64> {
-        let mut entries = node.stream(&request).await?;
-        let mut shown = 0;
-        while let Some(entry) = entries.next().await? {
-            shown += u64::from(self.show(entry, output)?);
-        }
-        Ok(shown)
     }
 
     /// Shows an entry, unless nobody asked for it.

@@ -136,12 +136,8 @@ impl Init {
             }
         }
 
-        let line = if founded.is_some() {
-            None
-        } else {
-            Some(new.line.to_string())
-        };
-        output.result(&Made {
+        let line = founded.is_none().then(|| new.line.to_string());
+        output.finish(&Made {
             member: new.line.id.to_string(),
             directory: new.files.directory.clone(),
             config: new.files.config(),
@@ -151,8 +147,7 @@ impl Init {
             files: new.files,
             country: new.country,
             needs_counter_table: counter_key.is_some() && !has_table,
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

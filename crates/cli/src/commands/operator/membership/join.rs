@@ -40,7 +40,6 @@ Example:
   interlock join --dir bolt --counter-table table.toml --wait 1h")]
 pub(crate) struct Join {
     /// The consortium's charter, from any member. Needed only on the first run.
-    #[arg(value_name = "CHARTER")]
     charter: Option<PathBuf>,
     /// Wait up to this long for the next step to become possible.
     #[arg(long, value_name = "DURATION")]

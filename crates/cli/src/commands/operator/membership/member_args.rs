@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use interlock_admin::charter::QuotaLine;
-use interlock_admin::exit::Failure;
+use interlock_admin::exit::{Failure, bad_input};
 use interlock_admin::membership::{MemberDetails, NewMember, NodeFiles, Settings};
 use interlock_admin::service::check_system;
 use interlock_admin::{manual, public_key};
@@ -16,6 +16,7 @@ use interlock_node::config::Amount;
 use interlock_record::{Country, MemberId, PublicKey};
 use interlock_rules::charter::Charter;
 use interlock_tables::MAX_ROWS;
+use itertools::Itertools as _;
 
 use super::questions::answer;
 use super::values;
@@ -72,7 +73,7 @@ pub(super) struct MemberArgs {
     #[arg(long)]
     pub(super) production: bool,
     /// The directory to create for the node. Default: the member's id.
-    #[arg(long, value_name = "DIR", conflicts_with = "service")]
+    #[arg(long, conflicts_with = "service")]
     pub(super) dir: Option<PathBuf>,
     /// Use the packaged service's directories, /etc/interlock and /var/lib/interlock. When run as
     /// root, new files are owned by the service user.
@@ -235,7 +236,7 @@ impl MemberArgs {
                 .is_none()
                 .then_some("--borrower-contact TEXT"),
         ];
-        let absent = absent.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let absent = absent.iter().flatten().join(", ");
         if !absent.is_empty() {
             let guide = manual::PRODUCTION;
             return Err(Failure::usage(format!(
@@ -265,8 +266,7 @@ impl MemberArgs {
     /// Applies the settings to an existing node, and refuses options that it would silently ignore.
     pub(super) fn update(&self, files: &NodeFiles) -> anyhow::Result<()> {
         let path = files.config();
-        let config =
-            Config::load(&path).map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        let config = Config::load(&path).map_err(bad_input)?;
         let only_new = |option: &str, step: &str| {
             Err(Failure::usage(format!("{option} applies only to a new node: {step}")).into())
         };

@@ -66,10 +66,9 @@ impl Acknowledge {
             reason: self.reason,
         };
         let response = node.call(&request).await?;
-        output.result(&Acknowledged {
+        output.finish(&Acknowledged {
             loss: response.loss.map(LossView::from),
-        })?;
-        Ok(Exit::Done)
+        })
     }
 }
 

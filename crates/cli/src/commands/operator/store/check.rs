@@ -1,6 +1,5 @@
 //! `interlock store check`.
 
-use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -36,17 +35,27 @@ struct Whole {
 
 impl Check {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let config = interlock_node::Config::load(self.config.path())
-            .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
+        let config = self.config.load()?;
         match interlock_node_server::check_store(&config) {
             Ok(found) => {
-                output.result(&Whole {
-                    data: config.data,
-                    rows: found.rows,
-                    records: found.records,
-                    loss: found.loss.as_ref().map(LossView::from),
-                })?;
-                Ok(Exit::Done)
+                let loss = found.loss.as_ref().map(LossView::from);
+                let text = format!(
+                    "data     {}, whole\nrows     {}, of them {}{}",
+                    config.data.display(),
+                    found.rows,
+                    counted(found.records, "record"),
+                    loss.as_ref()
+                        .map_or_default(|it| format!("\nLOST     {}", it.shown()))
+                );
+                output.finish_as(
+                    &Whole {
+                        data: config.data,
+                        rows: found.rows,
+                        records: found.records,
+                        loss,
+                    },
+                    text,
+                )
             }
             Err(StoreError::DamagedFile { file, cause }) => {
                 let next = "`interlock store repair` repairs it or says what else to do";
@@ -58,22 +67,6 @@ impl Check {
                 Err(Failure::new(Exit::No, format!("{error}: {next}")).into())
             }
             Err(error) => Err(error.into()),
-        }
-    }
-}
-
-impl fmt::Display for Whole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "data     {}, whole", self.data.display())?;
-        write!(
-            f,
-            "rows     {}, of them {}",
-            self.rows,
-            counted(self.records, "record")
-        )?;
-        match &self.loss {
-            None => Ok(()),
-            Some(loss) => write!(f, "\nLOST     {}", loss.shown()),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::Exit;
 use interlock_client::view::LossView;
 use serde::Serialize;
 
@@ -26,7 +26,7 @@ pub(crate) struct Repair {
     config: ConfigArgs,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 struct Done {
     files: Vec<RepairedFile>,
     /// Where the files are as they were.
@@ -42,26 +42,16 @@ struct RepairedFile {
 
 impl Repair {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let config = interlock_node::Config::load(self.config.path())
-            .map_err(|error| Failure::bad_input(format!("{error:#}")))?;
-        let done = match interlock_node_server::repair_store(&config)? {
-            None => Done {
-                files: Vec::new(),
-                saved: None,
-                loss: None,
-            },
-            Some(repaired) => Done {
-                files: repaired
-                    .files
-                    .into_iter()
-                    .map(|(file, damage)| RepairedFile { file, damage })
-                    .collect(),
-                saved: Some(repaired.saved),
-                loss: repaired.loss.as_ref().map(LossView::from),
-            },
-        };
-        output.result(&done)?;
-        Ok(Exit::Done)
+        let config = self.config.load()?;
+        let mut done = Done::default();
+        if let Some(repaired) = interlock_node_server::repair_store(&config)? {
+            for (file, damage) in repaired.files {
+                done.files.push(RepairedFile { file, damage });
+            }
+            done.saved = Some(repaired.saved);
+            done.loss = repaired.loss.as_ref().map(LossView::from);
+        }
+        output.finish(&done)
     }
 }
 

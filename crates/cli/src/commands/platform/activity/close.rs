@@ -1,14 +1,12 @@
 //! `interlock activity close`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_client::random_key;
 use interlock_record::{ActivityKind, WithdrawCause};
 use interlock_rules::evidence::is_mistake;
 use interlock_wire::v1;
-use serde::Serialize;
+use serde_json::json;
 
 use crate::client::{BorrowerArgs, NodeArgs, ReasonArgs};
 use crate::exit::say;
@@ -29,24 +27,16 @@ pub(crate) struct Close {
     #[arg(long, value_name = "NUMBER")]
     case_ref: String,
     /// Close only the application, or only the loan. Default: both.
-    #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
+    #[arg(long, ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
     /// The reason for closing.
-    #[arg(long, value_name = "CAUSE", ignore_case = true, default_value = "REPAID",
+    #[arg(long, ignore_case = true, default_value = "REPAID",
         value_parser = term::<WithdrawCause>())]
     cause: WithdrawCause,
     #[command(flatten)]
     audit: ReasonArgs,
     #[command(flatten)]
     node: NodeArgs,
-}
-
-#[derive(Debug, Serialize)]
-struct Closed {
-    closed: u32,
-    /// Whether a mistake was found, if only in the stored checks.
-    #[serde(skip)]
-    is_removed: bool,
 }
 
 impl Close {
@@ -70,23 +60,15 @@ impl Close {
                 "warning: closing withdraws no flags. If a loan is not this borrower's, also report it as REPORTED_IN_ERROR",
             );
         }
+        // A mistake may have been found only in the stored checks.
         let is_removed = is_mistake(self.cause) && unknown.is_empty();
-        output.result(&Closed { closed, is_removed })?;
-        Ok(if closed > 0 || is_removed {
-            Exit::Done
-        } else {
-            Exit::No
-        })
-    }
-}
-
-impl fmt::Display for Closed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.closed {
-            0 if self.is_removed => f.write_str("removed as a mistake"),
-            0 => f.write_str("nothing with this number is open here"),
-            1 => f.write_str("ended"),
-            closed => write!(f, "{closed} ended"),
-        }
+        let text = match closed {
+            0 if is_removed => "removed as a mistake",
+            0 => "nothing with this number is open here",
+            1 => "ended",
+            _ => &format!("{closed} ended"),
+        };
+        output.result_as(&json!({ "closed": closed }), text)?;
+        Ok(Exit::done_if(closed > 0 || is_removed))
     }
 }

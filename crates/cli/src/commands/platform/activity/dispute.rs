@@ -33,7 +33,7 @@ pub(crate) struct Dispute {
     #[command(flatten)]
     subject: BorrowerArgs,
     /// Only applications, or only loans. Default: both.
-    #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
+    #[arg(long, ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
     /// Dispute the uses of the given phones, cards and devices. Also give the borrower's document.
     #[arg(long, conflicts_with = "kind")]
@@ -94,18 +94,13 @@ impl Dispute {
                 "{over_limit} of {disputed} not opened: this member's daily limit of disputes is used up; dispute again after midnight UTC"
             ));
         }
-        Ok(if disputed == 0 { Exit::No } else { Exit::Done })
+        Ok(Exit::done_if(disputed > 0))
     }
 }
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let deadline = if self.disputed > 0 {
-            self.deadline
-        } else {
-            None
-        };
-        let Some(deadline) = deadline else {
+        let (1.., Some(deadline)) = (self.disputed, self.deadline) else {
             return f.write_str("no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag");
         };
         if self.over_limit == self.disputed {

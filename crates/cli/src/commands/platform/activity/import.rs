@@ -13,11 +13,10 @@ use interlock_tables::Zone;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::import::{Bar, ImportArgs, Reading, Summary, failure, history};
+use crate::import::{ImportArgs, Reading, Summary, failure, history, progress_bar};
 use crate::output::Output;
 use crate::term::term;
-use crate::times::Told as _;
-use crate::times::{self, TypedTime};
+use crate::times::{self, Told as _, TypedTime};
 
 /// Record a whole loan book, or a list of applications.
 ///
@@ -35,7 +34,7 @@ pub(crate) struct Import {
     table: ImportArgs,
     /// The kind for rows that do not specify one. Default: GRANTED, unless the titles suggest
     /// applications.
-    #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
+    #[arg(long, ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: Option<ActivityKind>,
     /// The time zone of the table's times that have no offset, such as +07:00 or Asia/Jakarta. Default:
     /// the map's, else the node's.
@@ -68,9 +67,7 @@ impl Import {
         let reading = Reading {
             kind: Kind::Activity,
             as_of: None,
-            read: |source, map: &Map| {
-                Book::read(source, map, self.kind, now(), &Bar::new().callback())
-            },
+            read: |source, map: &Map| Book::read(source, map, self.kind, now(), &progress_bar()),
             input: |book: &Book| &book.input,
             applied_measure: None,
             sharing: None,
@@ -80,7 +77,7 @@ impl Import {
             if self.undo {
                 return Ok(Vec::new());
             }
-            let plan = book.plan(node, &Bar::new().callback()).await;
+            let plan = book.plan(node, &progress_bar()).await;
             Ok(plan.map_err(failure)?.examples())
         };
         let (book, node) = self.table.read(&self.node, map, reading, preview).await?;
@@ -89,9 +86,9 @@ impl Import {
             let since = times::at(self.since, &node)
                 .await?
                 .map(|it| it.told("--since"));
-            book.plan_undo(&node, since, &Bar::new().callback()).await
+            book.plan_undo(&node, since, &progress_bar()).await
         } else {
-            book.plan(&node, &Bar::new().callback()).await
+            book.plan(&node, &progress_bar()).await
         };
         let mut plan = plan.map_err(failure)?;
 
@@ -99,32 +96,21 @@ impl Import {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             match plan.undoes {
                 Some(id) => _ = history::undo(&node, id).await?,
-                None => plan
-                    .apply(&node, &Bar::new().callback())
-                    .await
-                    .map_err(failure)?,
+                None => plan.apply(&node, &progress_bar()).await.map_err(failure)?,
             }
         }
         self.table.finish(output, &summary(&plan))
     }
 }
 
-fn summary(
-    Plan {
-        input,
-        changes,
-        measures,
-        ..
-    }: &Plan,
-) -> Summary<'_, Imported> {
-    let changes = Imported {
-        changes: *changes,
-        refused: input.rows.counts().refused,
-    };
+fn summary(plan: &Plan) -> Summary<'_, Imported> {
     Summary {
-        input,
-        measures: measures.as_ref(),
-        changes,
+        input: &plan.input,
+        measures: plan.measures.as_ref(),
+        changes: Imported {
+            changes: plan.changes,
+            refused: plan.input.rows.counts().refused,
+        },
     }
 }
 

@@ -9,8 +9,7 @@ use interlock_wire::v1;
 use crate::client::{BorrowerArgs, ReasonedWriteArgs};
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::Told as _;
-use crate::times::{self, TypedTime};
+use crate::times::{self, Told as _, TypedTime};
 use crate::view::timestamp;
 
 /// Record that a borrower applied for or received a loan.
@@ -27,7 +26,7 @@ pub(crate) struct Record {
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = term::<IdType>())]
     id_type: Option<IdType>,
     /// Whether this is an application or a loan.
-    #[arg(long, value_name = "KIND", ignore_case = true, value_parser = term::<ActivityKind>())]
+    #[arg(long, ignore_case = true, value_parser = term::<ActivityKind>())]
     kind: ActivityKind,
     /// This platform's application or loan number, used to close it later. Other members receive
     /// only a digest.

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::say;
-use crate::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
+use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, say_pending};
 use crate::output::Output;
 
 /// Import this platform's customer list.
@@ -61,7 +61,7 @@ impl Import {
         let reading = Reading {
             kind: Kind::Customers,
             as_of: None,
-            read: |source, map: &Map| CustomerList::read(source, map, &Bar::new().callback()),
+            read: |source, map: &Map| CustomerList::read(source, map, &progress_bar()),
             input: |list: &CustomerList| &list.input,
             applied_measure: None,
             sharing: None,
@@ -69,7 +69,7 @@ impl Import {
         };
         let preview = async |mut list: CustomerList, node: &Client| {
             list.is_correction = self.correction;
-            let plan = list.plan(node, Others::Keep, &Bar::new().callback()).await;
+            let plan = list.plan(node, Others::Keep, &progress_bar()).await;
             Ok(plan.map_err(failure)?.examples())
         };
         let (mut list, node) = self.table.read(&self.node, map, reading, preview).await?;
@@ -83,7 +83,7 @@ impl Import {
             Others::Keep
         };
         let mut plan = list
-            .plan(&node, others, &Bar::new().callback())
+            .plan(&node, others, &progress_bar())
             .await
             .map_err(failure)?;
 
@@ -91,9 +91,7 @@ impl Import {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
         } else {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
-            plan.apply(&node, &Bar::new().callback())
-                .await
-                .map_err(failure)?;
+            plan.apply(&node, &progress_bar()).await.map_err(failure)?;
         }
         for group in &plan.changes.groups_without_limit {
             say(&format!(
@@ -109,22 +107,14 @@ impl Import {
     }
 }
 
-fn summary(
-    Plan {
-        input,
-        changes,
-        measures,
-        ..
-    }: &Plan,
-) -> Summary<'_, Imported<'_>> {
-    let changes = Imported {
-        changes,
-        refused: input.rows.counts().refused,
-    };
+fn summary(plan: &Plan) -> Summary<'_, Imported<'_>> {
     Summary {
-        input,
-        measures: Some(measures),
-        changes,
+        input: &plan.input,
+        measures: Some(&plan.measures),
+        changes: Imported {
+            changes: &plan.changes,
+            refused: plan.input.rows.counts().refused,
+        },
     }
 }
 

@@ -10,7 +10,7 @@ use interlock_wire::v1;
 use crate::client::{NodeArgs, PageArgs};
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::Render;
+use crate::view::{Render, write_next_page};
 
 /// List registered customers by reference.
 #[derive(Debug, Args)]
@@ -35,8 +35,7 @@ impl List {
             references: self.references,
         };
         let node = self.node.connect().await?;
-        output.result(&node.list_customers(request).await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.list_customers(request).await?.shown())
     }
 }
 
@@ -52,13 +51,9 @@ impl Render for CustomerPage {
             tags,
         } in &self.customers
         {
-            table.row([reference.clone(), group.clone(), tags.len().to_string()]);
+            table.add(&[reference, group, &tags.len()]);
         }
         write!(f, "{table}")?;
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }

@@ -1,12 +1,10 @@
 //! `interlock customers remove`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::counted;
 use interlock_import::customers::remove;
-use serde::Serialize;
+use serde_json::json;
 
 use crate::client::{NodeArgs, ReasonArgs};
 use crate::output::Output;
@@ -28,23 +26,11 @@ pub(crate) struct Remove {
     node: NodeArgs,
 }
 
-#[derive(Debug, Serialize)]
-struct Removed {
-    removed: u32,
-}
-
 impl Remove {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.audit.attach(&self.node.connect().await?);
-        output.result(&Removed {
-            removed: remove(&node, &self.references).await?,
-        })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for Removed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} removed", counted(self.removed, "customer"))
+        let removed = remove(&node, &self.references).await?;
+        let text = format!("{} removed", counted(removed, "customer"));
+        output.finish_as(&json!({ "removed": removed }), text)
     }
 }

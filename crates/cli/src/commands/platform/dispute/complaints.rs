@@ -8,6 +8,7 @@ use interlock_admin::wording::{counted, or_dash, printable, short};
 use interlock_client::view::{DisputeView, Term, time};
 use interlock_client::{ActivityKind, Complaint, Time};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::other_cases_warning;
@@ -64,8 +65,7 @@ impl Complaints {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let complaints = self.node.connect().await?.complaints().await?;
         let complaints = complaints.into_iter().map(Into::into).collect();
-        output.result(&Listed { complaints })?;
-        Ok(Exit::Done)
+        output.finish(&Listed { complaints })
     }
 }
 
@@ -135,8 +135,7 @@ impl fmt::Display for Listed {
         if self.complaints.is_empty() {
             return write!(f, "this member has no dispute to answer");
         }
-        let complaints: Vec<_> = self.complaints.iter().map(ToString::to_string).collect();
-        f.write_str(&complaints.join("\n\n"))
+        f.write_str(&self.complaints.iter().join("\n\n"))
     }
 }
 
@@ -165,7 +164,7 @@ impl fmt::Display for ListedComplaint {
                 dispute.about(),
                 or_dash(Some(&view.case_ref).filter(|it| !it.is_empty())),
                 time_or_dash(dispute.activity_at),
-                or_dash(view.ground.as_ref()),
+                or_dash(view.ground),
                 dispute.state(),
             ]);
         }

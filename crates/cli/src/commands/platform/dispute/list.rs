@@ -15,8 +15,8 @@ use crate::client::{NodeArgs, PageArgs, RecordRef};
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::term::term;
-use crate::view::{Render, time_or_dash};
+use crate::term::{term, wire};
+use crate::view::{Render, time_or_dash, write_next_page};
 
 /// List open disputes: who must answer, and how much time is left. Those that this member must
 /// answer come first.
@@ -54,7 +54,7 @@ impl List {
         let request = v1::ListDisputesRequest {
             own_only: self.own,
             others_only: self.others,
-            reason: self.reason.map_or_default(v1::Reason::from).into(),
+            reason: self.reason.map_or(0, wire),
             flag,
             limit,
             page,
@@ -142,7 +142,7 @@ impl Render for DisputePage {
                 time_or_dash(dispute.deadline),
                 time_or_dash(dispute.since),
                 dispute.shared_id_type.map_or_else(
-                    || or_dash(dispute.reason.as_ref()),
+                    || or_dash(dispute.reason),
                     |id_type| format!("use of {id_type}"),
                 ),
                 or_dash(Some(&dispute.case_ref).filter(|case| !case.is_empty())),
@@ -152,16 +152,12 @@ impl Render for DisputePage {
             table.row(
                 cells
                     .into_iter()
-                    .chain(has_grounds.then(|| or_dash(dispute.ground.as_ref()))),
+                    .chain(has_grounds.then(|| or_dash(dispute.ground))),
             );
         }
 
         write!(f, "{table}")?;
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }
 

@@ -9,6 +9,7 @@ mod selection;
 use clap::Subcommand;
 use interlock_admin::exit::Exit;
 use interlock_client::view::DisputeView;
+use itertools::Itertools as _;
 
 use crate::output::Output;
 
@@ -34,11 +35,7 @@ impl DisputeCommand {
 
 /// A warning about the other cases that a dispute covers, if there are any.
 fn other_cases_warning(dispute: &DisputeView) -> Option<String> {
-    let others: Vec<String> = dispute
-        .other_cases
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let others = &dispute.other_cases;
     let disputed = if dispute.case_ref.is_empty() {
         &dispute.flag
     } else {
@@ -48,7 +45,7 @@ fn other_cases_warning(dispute: &DisputeView) -> Option<String> {
         format!(
             "The dispute of {disputed:?} covers all cases: UPHELD or no answer also ends {}. \
          To keep those, withdraw the wrong flag and answer CORRECTED.",
-            others.join(", ")
+            others.iter().join(", ")
         )
     })
 }

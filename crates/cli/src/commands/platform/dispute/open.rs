@@ -23,7 +23,6 @@ Example:
 pub(crate) struct Open {
     /// The flag's id, as shown by `interlock explain`, or its first 12 digits. The 8 digits in a
     /// letter are enough if you name the borrower, or if the flag is this member's.
-    #[arg(value_name = "FLAG")]
     flag: RecordRef,
     /// What the borrower says is wrong. Requires a charter with rules = 3 or later.
     #[arg(long, ignore_case = true, value_parser = term::<DisputeGround>())]

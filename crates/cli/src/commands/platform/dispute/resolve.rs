@@ -7,6 +7,7 @@ use interlock_client::Client;
 use interlock_record::{Outcome, StatementId, unhex};
 use interlock_wire::v1;
 use interlock_wire::v1::preview_action_request::Action;
+use itertools::Itertools as _;
 
 use super::complaints::ListedDispute;
 use super::other_cases_warning;
@@ -45,7 +46,6 @@ Example:
 pub(crate) struct Resolve {
     /// The id of the disputed flag, application or loan, as shown by `interlock dispute list`, or
     /// at least its first 8 digits. Any other flag that the dispute covers also works.
-    #[arg(value_name = "FLAG")]
     flag: Option<RecordRef>,
     #[command(flatten)]
     selection: Selection,
@@ -202,12 +202,11 @@ async fn send_answer(
     };
     match node.resolve_dispute(request).await {
         Ok(written) => {
-            let caveats: Vec<_> = written
+            let mut caveats = written
                 .outcomes
                 .iter()
                 .map(|it| remarks(&it.into()))
-                .filter(|it| !it.is_empty())
-                .collect();
+                .filter(|it| !it.is_empty());
             Ok(Sent::Done(caveats.join("; ")))
         }
         Err(error) => match error.pending_approval() {

@@ -12,7 +12,7 @@ use crate::exit::say;
 #[derive(Debug, Args)]
 pub(super) struct Selection {
     /// Answer the disputes of this complaint, as listed by `interlock dispute complaints`.
-    #[arg(long, value_name = "COMPLAINT")]
+    #[arg(long)]
     complaint: Option<String>,
     /// Only those about these loan numbers, case numbers or records.
     #[arg(long, value_name = "CASE", num_args = 1.., conflicts_with_all = ["flag", "except"])]

@@ -27,7 +27,6 @@ Example:
   interlock flag erase 5d41402abc4b --ground LAW")]
 pub(crate) struct Erase {
     /// The statement id, or its first 12 digits.
-    #[arg(value_name = "STATEMENT")]
     statement: RecordRef,
     /// The grounds for erasure.
     #[arg(long, ignore_case = true, value_parser = term::<EraseGround>())]

@@ -1,7 +1,5 @@
 //! `interlock flag get`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Borrower;
@@ -56,16 +54,11 @@ impl Get {
         };
         let node = self.node.connect().await?;
         let flags = node.find_flags(request).await?;
-        output.result(&FoundFlags { flags })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for FoundFlags {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.flags.is_empty() {
-            return write!(f, "this member has raised no such flag");
-        }
-        write!(f, "{}", table(&self.flags))
+        let text = if flags.is_empty() {
+            "this member has raised no such flag".to_owned()
+        } else {
+            table(&flags).to_string()
+        };
+        output.finish_as(&FoundFlags { flags }, text)
     }
 }

@@ -57,8 +57,7 @@ impl List {
         if page.feeds_omitted && !page.feed_ended {
             say("warning: flags in this member's other feeds are not listed; add --all-feeds");
         }
-        output.result(&page.shown())?;
-        Ok(Exit::Done)
+        output.finish(&page.shown())
     }
 }
 

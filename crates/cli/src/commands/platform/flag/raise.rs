@@ -11,8 +11,7 @@ use crate::client::{
 };
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::Told as _;
-use crate::times::{self, TypedTime};
+use crate::times::{self, Told as _, TypedTime};
 use crate::view::timestamp;
 
 /// Raise a flag against one or more borrowers.
@@ -112,40 +111,33 @@ impl Raise {
         let expires_at = times::at(self.expires_at, &self.write.node).await?;
         let expires_at = expires_at.map(|at| timestamp(at.told("--until")));
         let derived_from = id_bytes(&self.derived_from, &self.write.node).await?;
-        let draft = |subject| v1::FlagDraft {
-            derived_from: derived_from.clone(),
-            observed_at,
-            expires_at,
-            ..self.draft(subject)
-        };
-        let flags: Vec<v1::FlagDraft> = subjects.into_iter().map(draft).collect();
-        let request = |idempotency_key| v1::RaiseFlagsRequest {
-            flags,
-            idempotency_key,
-            over_quota: self.over_quota.wire(),
-            partial: false,
-        };
-        self.write
-            .publish(output, request, Client::raise_flags)
-            .await
-    }
-
-    fn draft(&self, named: Named) -> v1::FlagDraft {
-        v1::FlagDraft {
+        let draft = |named: Named| v1::FlagDraft {
             subject: Some(named.subject),
             id_type: named.id_type.or(self.id_type).map_or(0, wire),
             reason: wire(self.reason),
             severity: wire(self.severity),
             confidence: self.confidence,
             applied_measure: Some(wire(self.applied_measure)),
+            observed_at,
+            expires_at,
             evidence_digest: self
                 .evidence_digest
                 .map_or_default(|digest| digest.as_bytes().to_vec()),
+            derived_from: derived_from.clone(),
             rule_version: self.rule_version.clone(),
             case_ref: self.case_ref.clone(),
             is_new: self.again,
             notice_ref: self.notice_ref.clone(),
-            ..Default::default()
-        }
+        };
+
+        let request = |idempotency_key| v1::RaiseFlagsRequest {
+            flags: subjects.into_iter().map(draft).collect(),
+            idempotency_key,
+            over_quota: self.over_quota as i32,
+            partial: false,
+        };
+        self.write
+            .publish(output, request, Client::raise_flags)
+            .await
     }
 }

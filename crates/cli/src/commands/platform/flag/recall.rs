@@ -19,8 +19,7 @@ use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::{term, wire};
-use crate::times::Told as _;
-use crate::times::{self, TypedTime};
+use crate::times::{self, Told as _, TypedTime};
 use crate::view::{Render, previewed, timestamp};
 
 /// Withdraw all of this member's earlier flags that match every given filter, in one record.
@@ -126,12 +125,6 @@ impl Planned {
     }
 }
 
-impl fmt::Display for Planned {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.summary.shown())
-    }
-}
-
 impl Recall {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (by, why) = self.person.fields(&self.write.node).await?;
@@ -153,7 +146,7 @@ impl Recall {
         let plan = || Planned::read(&node, request.clone(), self.restore);
         if self.dry_run {
             let planned = plan().await?;
-            output.result(&planned)?;
+            output.result_as(&planned, planned.summary.shown())?;
             if !output.is_json() || planned.effect.is_none() {
                 output.flush()?;
                 say(&planned.effect_line);
@@ -161,7 +154,11 @@ impl Recall {
             return Ok(Exit::Done);
         }
         self.consent
-            .ask_about(async || plan().await.map(|it| format!("{it}\n{}", it.effect_line)))
+            .ask_about(async || {
+                plan()
+                    .await
+                    .map(|it| format!("{}\n{}", it.summary.shown(), it.effect_line))
+            })
             .await?;
         if self.restore {
             return recall_and_restore(&node, request, output).await;
@@ -182,11 +179,9 @@ async fn send(
         show_written(output, written)?;
     }
     if let Some(effect) = done.effect
-        && !output.is_json()
         && is_interactive()
     {
-        output.flush()?;
-        say(&format!("effect: {}", effect.shown()));
+        output.note(&format!("effect: {}", effect.shown()))?;
     }
     Ok(done.counts)
 }
@@ -290,7 +285,7 @@ impl Render for RecallView {
             .right(&["BORROWERS"])
             .indented(2);
         for ChangeView { from, to, subjects } in changes {
-            table.row([from.to_string(), to.to_string(), subjects.to_string()]);
+            table.add(&[from, to, subjects]);
         }
         write!(f, "{table}")?;
         if *replaced > 0 {

@@ -6,6 +6,7 @@ use interlock_client::view::FlagView;
 use interlock_client::{Borrower, Client};
 use interlock_record::{Reason, StatementId, WithdrawCause};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 
 use crate::client::{BorrowerArgs, OptionalPersonArgs, RecordRef, WriteArgs};
 use crate::output::Output;
@@ -24,7 +25,6 @@ Example:
 )]
 pub(crate) struct Withdraw {
     /// The id of the flag or cure, or its first 12 digits.
-    #[arg(value_name = "STATEMENT")]
     statement: Option<RecordRef>,
     #[command(flatten)]
     subject: BorrowerArgs,
@@ -108,18 +108,17 @@ impl Withdraw {
 
         let message = match &flags[..] {
             [] => format!("this member has raised no such flag for {reason}"),
-            [first, rest @ ..] if rest.iter().all(|flag| flag.case_ref == first.case_ref) => {
+            _ if flags.iter().map(|flag| &flag.case_ref).all_equal() => {
                 let id = |flag: &FlagView| Ok(flag.statement.parse::<StatementId>()?.0.to_vec());
                 return flags.iter().map(id).collect();
             }
             several => {
-                let listed = several.iter().map(|flag| {
+                let mut listed = several.iter().map(|flag| {
                     format!(
                         "{} ({}, case {:?})",
                         flag.statement, flag.severity, flag.case_ref
                     )
                 });
-                let listed: Vec<String> = listed.collect();
                 format!(
                     "several flags are live: name one, or its --case-ref: {}",
                     listed.join(", ")

@@ -1,9 +1,7 @@
 //! `interlock loan confirm-absent`.
 
-use std::fmt;
-
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::Exit;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::PreviewLoans;
 use interlock_client::view::ListView;
@@ -60,8 +58,7 @@ impl ConfirmAbsent {
             ..Default::default()
         };
 
-        let preview = node.call(&PreviewLoans(request(None))).await;
-        let before = preview.and_then(ListView::of).map_err(Failure::from)?;
+        let before = ListView::of(node.call(&PreviewLoans(request(None))).await?)?;
         if before.unconfirmed > 0 && self.consent.is_asked() {
             confirm(&format!(
                 "The list {} as of {} has {} and lacks {}, of which {} overdue.\n\
@@ -76,31 +73,18 @@ impl ConfirmAbsent {
         }
 
         // The date keeps this from confirming a list that has arrived meanwhile.
-        let response = node.call(&request(before.as_of.map(timestamp))).await;
-        let list = response.and_then(ListView::of).map_err(Failure::from)?;
-        let exit = if list.needs_attention() {
-            Exit::No
-        } else {
-            Exit::Done
-        };
-        output.result(&Confirmed {
-            confirmed: before.unconfirmed.saturating_sub(list.unconfirmed),
-            list,
-        })?;
-        Ok(exit)
-    }
-}
-
-impl fmt::Display for Confirmed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (&self.list.why, self.confirmed) {
-            (Some(why), _) => write!(f, "a later list has arrived: {why}"),
-            (None, 0) => write!(f, "no absent loan waits for a confirmation"),
-            (None, count) => write!(
-                f,
+        let list = ListView::of(node.call(&request(before.as_of.map(timestamp))).await?)?;
+        let confirmed = before.unconfirmed.saturating_sub(list.unconfirmed);
+        let text = match (&list.why, confirmed) {
+            (Some(why), _) => format!("a later list has arrived: {why}"),
+            (None, 0) => "no absent loan waits for a confirmation".to_owned(),
+            (None, count) => format!(
                 "confirmed the absence of {}; each ends with a list that still lacks it after seven days",
                 counted(count, "loan")
             ),
-        }
+        };
+        let exit = Exit::done_if(!list.needs_attention());
+        output.result_as(&Confirmed { confirmed, list }, text)?;
+        Ok(exit)
     }
 }

@@ -14,11 +14,12 @@ use interlock_import::loans::{Changes, LoanList, Options, Plan, Quota, Remaining
 use interlock_import::{Error, Kind, Map, Setting, Source};
 use interlock_record::{Measure, Span, Time};
 use interlock_tables::{Zone, moment};
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, duration};
 use crate::exit::say;
-use crate::import::{Bar, ImportArgs, Reading, Summary, failure, say_pending};
+use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, say_pending};
 use crate::output::Output;
 use crate::term::term;
 
@@ -132,7 +133,7 @@ impl Import {
                     trust_as_of: self.trust_as_of,
                     rule_version: self.rule_version.clone().unwrap_or_default(),
                 };
-                LoanList::read(source, map, options, &Bar::new().callback())
+                LoanList::read(source, map, options, &progress_bar())
             },
             input: |list: &LoanList| &list.input,
             applied_measure: self.applied_measure,
@@ -141,13 +142,13 @@ impl Import {
         };
 
         let preview = async |list: LoanList, node: &Client| {
-            let plan = list.plan(node, now(), &Bar::new().callback()).await;
+            let plan = list.plan(node, now(), &progress_bar()).await;
             Ok(plan.map_err(failure)?.examples())
         };
         let (list, node) = self.table.read(&self.node, map, reading, preview).await?;
 
         let mut plan = list
-            .plan(&node, now(), &Bar::new().callback())
+            .plan(&node, now(), &progress_bar())
             .await
             .map_err(failure)?;
 
@@ -161,7 +162,7 @@ impl Import {
         self.table
             .confirm(&summary(&plan, plan.planned), plan.is_empty())
             .await?;
-        plan.apply(&node, now(), &Bar::new().callback())
+        plan.apply(&node, now(), &progress_bar())
             .await
             .map_err(failure)?;
         if self.wait {
@@ -224,33 +225,24 @@ async fn wait(plan: &mut Plan, node: &Client) -> anyhow::Result<()> {
 }
 
 fn summary(plan: &Plan, changes: Changes) -> Summary<'_, Imported<'_>> {
-    let Plan {
-        input,
-        measures,
-        missing,
-        quota,
-        feed,
-        remaining,
-        not_in_effect,
-        ..
-    } = plan;
+    let feed = &plan.feed;
     let propose =
         |flags| format!("interlock charter propose --quota {feed}={flags}/1h --out next.toml");
     let changes = Imported {
         as_of: plan.as_of(),
         backfill: plan.is_backfill(),
         changes,
-        not_in_effect: *not_in_effect,
+        not_in_effect: plan.not_in_effect,
         withheld: plan.withheld(),
-        missing,
+        missing: &plan.missing,
         list: plan.list.as_ref(),
-        quota: *quota,
-        remaining: *remaining,
+        quota: plan.quota,
+        remaining: plan.remaining,
         propose: plan.quota_to_propose().map(propose),
     };
     Summary {
-        input,
-        measures: measures.as_ref(),
+        input: &plan.input,
+        measures: plan.measures.as_ref(),
         changes,
     }
 }
@@ -296,8 +288,7 @@ fn named<'a>(loans: impl ExactSizeIterator<Item = &'a String>) -> String {
     } else {
         ""
     };
-    let first: Vec<_> = loans.take(MAX_NAMED).map(|it| printable(it)).collect();
-    first.join(", ") + more
+    loans.take(MAX_NAMED).map(|it| printable(it)).join(", ") + more
 }
 
 impl fmt::Display for Imported<'_> {

@@ -28,7 +28,7 @@ Example:
   interlock loan records L-2041")]
 pub(crate) struct Records {
     /// This platform's loan number.
-    #[arg(value_name = "LOAN", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
     loan: String,
     #[command(flatten)]
     node: NodeArgs,
@@ -74,11 +74,7 @@ impl Records {
             activities,
         };
         output.result(&found)?;
-        Ok(if found.is_empty() {
-            Exit::No
-        } else {
-            Exit::Done
-        })
+        Ok(Exit::done_if(!found.is_empty()))
     }
 }
 
@@ -120,12 +116,12 @@ impl fmt::Display for Found {
 
         let mut table = Table::new(&["ID", "RECORD", "AS OF", "STATE", "IDENTIFIER"]);
         for activity in &self.activities {
-            table.row([
-                activity.id.clone(),
-                format!("ACTIVITY {}", activity.kind),
-                time_or_dash(activity.observed_at),
-                activity.state().to_owned(),
-                "-".to_owned(),
+            table.add(&[
+                &activity.id,
+                &format!("ACTIVITY {}", activity.kind),
+                &time_or_dash(activity.observed_at),
+                &activity.state(),
+                &"-",
             ]);
         }
         for flag in &self.flags {
@@ -134,12 +130,12 @@ impl fmt::Display for Found {
             } else {
                 flag_state(flag)
             };
-            table.row([
-                flag.statement.clone(),
-                format!("{} {}", flag.reason, flag.severity),
-                time_or_dash(flag.observed_at),
-                state.to_owned(),
-                flag.id_type.to_string(),
+            table.add(&[
+                &flag.statement,
+                &format!("{} {}", flag.reason, flag.severity),
+                &time_or_dash(flag.observed_at),
+                &state,
+                &flag.id_type,
             ]);
         }
         write!(f, "{table}")

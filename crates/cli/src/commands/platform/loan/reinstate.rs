@@ -78,12 +78,11 @@ impl Reinstate {
             ..Default::default()
         };
 
-        let preview = node.call(&PreviewLoans(request.clone())).await;
-        let mut preview = preview.map_err(Failure::from)?;
+        let mut preview = node.call(&PreviewLoans(request.clone())).await?;
         let effect = EffectView::from(preview.effect.take().unwrap_or_default());
         let preview = Reported::new(self.loan.clone(), self.dry_run, preview)?;
         if self.dry_run || preview.exit() == Exit::Refused {
-            return show_outcome(output, &preview);
+            return preview.show(output);
         }
         if self.consent.is_asked()
             && let Some(loan) = self.stored(&node).await?
@@ -91,10 +90,10 @@ impl Reinstate {
             confirm(&question(&loan, &effect)).await?;
         }
 
-        let response = node.call(&request).await.map_err(Failure::from)?;
+        let response = node.call(&request).await?;
         let reported = Reported::new(self.loan.clone(), false, response)?;
         if reported.exit() == Exit::Refused {
-            return show_outcome(output, &reported);
+            return reported.show(output);
         }
 
         let standing = self.final_standing(&node).await?;
@@ -129,30 +128,22 @@ impl Reinstate {
     }
 }
 
-fn show_outcome(output: &mut Output, reported: &Reported) -> anyhow::Result<Exit> {
-    output.result(reported)?;
-    output.flush()?;
-    reported.say_why();
-    Ok(reported.exit())
-}
-
 /// What the person is asked to confirm.
 fn question(loan: &LoanView, effect: &EffectView) -> String {
     let days = match loan.days_overdue {
         0 => String::new(),
         days => format!(", days overdue {days}"),
     };
-    let standing = loan.standing.as_ref().map(state_lines);
+    let standing = loan.standing.as_ref().map_or_default(state_lines);
     format!(
         "You confirm that this report is true, and that the borrower has been notified.\n\
          loan          {}\n\
-         status        {} as of {}{days}{}\n\
+         status        {} as of {}{days}{standing}\n\
          effect        {}\n\
          Reinstate it?",
         printable(&loan.loan),
         loan.status,
         time_or_dash(loan.as_of),
-        standing.unwrap_or_default(),
         effect.shown(),
     )
 }

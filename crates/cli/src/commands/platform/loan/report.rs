@@ -17,8 +17,7 @@ use crate::client::{BorrowerArgs, NodeArgs, OverQuota, ReasonArgs};
 use crate::exit::say;
 use crate::output::Output;
 use crate::term::{term, wire};
-use crate::times::Told as _;
-use crate::times::{self, TypedTime};
+use crate::times::{self, Told as _, TypedTime};
 use crate::view::{remarks, timestamp};
 
 /// Report the state of a loan; the node derives flags and cures from it.
@@ -130,9 +129,8 @@ pub(super) struct Reported {
 
 impl Report {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
-        let over_quota = self.over_quota.wire();
         let mut request = v1::ReportLoansRequest {
-            over_quota,
+            over_quota: self.over_quota as i32,
             ..Default::default()
         };
         let reports = if self.backfill {
@@ -148,13 +146,7 @@ impl Report {
         } else {
             node.call(&request).await
         };
-        let response = response.map_err(Failure::from)?;
-
-        let reported = Reported::new(self.loan, self.dry_run, response)?;
-        output.result(&reported)?;
-        output.flush()?;
-        reported.say_why();
-        Ok(reported.exit())
+        Reported::new(self.loan, self.dry_run, response?)?.show(output)
     }
 
     /// Parses `--granted-at`. A repayment or withdrawal is sent without an unreadable date.
@@ -242,6 +234,14 @@ impl Reported {
         })
     }
 
+    /// Prints it, and returns its exit code.
+    pub(super) fn show(&self, output: &mut Output) -> anyhow::Result<Exit> {
+        output.result(self)?;
+        output.flush()?;
+        self.say_why();
+        Ok(self.exit())
+    }
+
     pub(super) const fn exit(&self) -> Exit {
         match self.outcome.result {
             LoanResult::Applied | LoanResult::Unchanged | LoanResult::Superseded => Exit::Done,
@@ -259,8 +259,8 @@ impl Reported {
         let room = self
             .outcome
             .room_at
-            .map(|at| format!("; there is room at {}", LocalTime(at)));
-        say(&format!("{why}{}", room.unwrap_or_default()));
+            .map_or_default(|at| format!("; there is room at {}", LocalTime(at)));
+        say(&format!("{why}{room}"));
     }
 }
 

@@ -3,12 +3,13 @@
 use std::fmt;
 
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::Exit;
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::printable;
 use interlock_client::view::{FlagView, LoanStateView, LoanView, Standing};
 use interlock_i18n::Language;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use super::standing::{remedy_lines, state_lines};
@@ -53,7 +54,7 @@ impl Show {
         let request = v1::GetLoansRequest {
             loans: self.loans.clone(),
         };
-        let loans = node.call(&request).await.map_err(Failure::from)?.loans;
+        let loans = node.call(&request).await?.loans;
         let waiting = loans
             .iter()
             .filter(|it| it.flag_waits)
@@ -76,11 +77,7 @@ impl Show {
                 printable(number)
             ));
         }
-        Ok(if self.loans.is_empty() {
-            Exit::Done
-        } else {
-            Exit::No
-        })
+        Ok(Exit::done_if(self.loans.is_empty()))
     }
 }
 
@@ -171,8 +168,8 @@ fn state(state: &LoanStateView) -> String {
             .as_ref()
             .map(|it| format!("buyer {}", printable(it))),
     ];
-    let details: Vec<_> = details.into_iter().flatten().collect();
-    format!("{}  {}", time_or_dash(state.as_of), details.join(", "))
+    let details = details.iter().flatten().join(", ");
+    format!("{}  {details}", time_or_dash(state.as_of))
 }
 
 fn flag(flag: &FlagView) -> String {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
-use interlock_admin::exit::{Exit, Failure};
+use interlock_admin::exit::{Exit, bad_input};
 use interlock_admin::file::read_text;
 use interlock_admin::wording::counted;
 use interlock_client::view::DiagnosticView;
@@ -71,7 +71,7 @@ impl AuditReplay {
             let replayed = replayed.await.context("the replay was interrupted")?;
             let replayed = replayed.map_err(|error| match error.downcast_ref() {
                 Some(ReplayError::DiskFull(_) | ReplayError::Scratch(_)) => error,
-                _ => Failure::bad_input(format!("{error:#}")).into(),
+                _ => bad_input(error),
             })?;
             ReplayView::from(replayed)
         } else {
@@ -79,11 +79,7 @@ impl AuditReplay {
             ReplayView::from(node.call(&v1::ReplayLogRequest {}).await?)
         };
         output.result(&view)?;
-        Ok(if view.differ == 0 {
-            Exit::Done
-        } else {
-            Exit::No
-        })
+        Ok(Exit::done_if(view.differ == 0))
     }
 }
 

@@ -1,6 +1,5 @@
 //! `interlock proof export`.
 
-use std::fmt;
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 
@@ -9,6 +8,7 @@ use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::short;
 use interlock_engine::proof::verify;
+use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -51,8 +51,8 @@ struct Exported {
     file: String,
     bytes: usize,
     subject: String,
-    announced: String,
-    effective: String,
+    announced: Measure,
+    effective: Measure,
 }
 
 impl Export {
@@ -75,10 +75,10 @@ impl Export {
         let verdict = verify(&bytes, None)
             .map_err(|error| Failure::new(Exit::Failed, format!("the node's file: {error}")))?;
 
-        let tag = verdict.subject.to_string();
+        let subject = verdict.subject.to_string();
         let out = self.out.unwrap_or_else(|| {
             let entry = self.event.map_or_default(|entry| format!("-{entry}"));
-            PathBuf::from(format!("decision-{}{entry}.proof", short(&tag)))
+            PathBuf::from(format!("decision-{}{entry}.proof", short(&subject)))
         });
         if out.as_os_str() == "-" {
             io::stdout().write_all(&bytes)?;
@@ -88,24 +88,22 @@ impl Export {
         let file = PrivateFile::create(&out)?;
         file.file().write_all(&bytes).context(file.failure())?;
         file.finish()?;
-        output.result(&Exported {
-            file: out.display().to_string(),
-            bytes: bytes.len(),
-            subject: tag,
-            announced: verdict.decided.announced_now.to_string(),
-            effective: verdict.decided.effective_now.to_string(),
-        })?;
-        Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for Exported {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", self.file)?;
-        write!(
-            f,
-            "{} bytes prove {} announced, {} in force, on {}",
-            self.bytes, self.announced, self.effective, self.subject
+        let announced = verdict.decided.announced_now;
+        let effective = verdict.decided.effective_now;
+        let file = out.display().to_string();
+        let bytes = bytes.len();
+        let text = format!(
+            "{file}\n{bytes} bytes prove {announced} announced, {effective} in force, on {subject}"
+        );
+        output.finish_as(
+            &Exported {
+                file,
+                bytes,
+                subject,
+                announced,
+                effective,
+            },
+            text,
         )
     }
 }

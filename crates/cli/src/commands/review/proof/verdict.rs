@@ -3,7 +3,7 @@
 use std::fmt;
 
 use interlock_admin::times::LocalTime;
-use interlock_admin::wording::{counted, or_dash, printable, short};
+use interlock_admin::wording::{counted, printable, short};
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
@@ -13,7 +13,7 @@ use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
 use crate::table::Table;
-use crate::view::Arithmetic;
+use crate::view::{Arithmetic, time_or_dash};
 
 #[derive(Debug, Serialize)]
 pub(super) struct VerdictView {
@@ -207,8 +207,8 @@ fn says(statement: &Statement) -> String {
         Statement::Recall(said) => format!(
             "{}: flags from {} to {}",
             said.cause,
-            or_dash(said.from.map(LocalTime).as_ref()),
-            or_dash(said.to.map(LocalTime).as_ref())
+            time_or_dash(said.from),
+            time_or_dash(said.to)
         ),
         Statement::Dispute(said) => {
             let ground = said.ground.map_or_default(|ground| format!(", {ground}"));
@@ -296,14 +296,14 @@ impl fmt::Display for VerdictView {
             self.charter_version,
             counted(self.signatures, "signature")
         )?;
-        if let Some(event) = &self.known.event {
-            let EntryView {
-                number,
-                change,
-                from,
-                to,
-                at,
-            } = event;
+        if let Some(EntryView {
+            number,
+            change,
+            from,
+            to,
+            at,
+        }) = &self.known.event
+        {
             writeln!(f, "event       {number}: {change} {from} to {to} at {at}")?;
         }
 
@@ -341,16 +341,16 @@ impl VerdictView {
             .right(&["#", "FEED", "RECORD"])
             .indented(2);
         for (number, said) in (1u32..).zip(&self.statements) {
-            table.row([
-                number.to_string(),
-                said.issuer.clone(),
-                said.feed.to_string(),
-                said.sequence.to_string(),
-                said.time.to_string(),
-                said.kind.to_owned(),
-                said.says.clone(),
-                format!("{} of {}", said.seen_by_groups, said.of_groups),
-                said.means_nothing.map_or("yes", |why| why).to_owned(),
+            table.add(&[
+                &number,
+                &said.issuer,
+                &said.feed,
+                &said.sequence,
+                &said.time,
+                &said.kind,
+                &said.says,
+                &format!("{} of {}", said.seen_by_groups, said.of_groups),
+                &said.means_nothing.unwrap_or("yes"),
             ]);
         }
         writeln!(
@@ -363,7 +363,7 @@ impl VerdictView {
     fn write_in_force(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut table = Table::new(&["FROM", "IN FORCE"]).indented(2);
         for step in &self.in_force {
-            table.row([step.at.to_string(), step.measure.to_string()]);
+            table.add(&[&step.at, &step.measure]);
         }
         if table.is_empty() {
             Ok(())

@@ -1,11 +1,11 @@
 //! `interlock proof verify`.
 
-use std::fmt;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::{read_bytes_within, read_text};
+use interlock_admin::wording::printable;
 use interlock_engine::proof::{VerifyError, verify};
 use interlock_record::ConsortiumId;
 use interlock_rules::charter::file as charter_file;
@@ -25,7 +25,6 @@ Example:
   interlock proof verify lock.proof --consortium 6b1d...e0 -o json")]
 pub(crate) struct Verify {
     /// The proof file; - reads stdin.
-    #[arg(value_name = "FILE")]
     file: PathBuf,
     /// The consortium's first charter, or the chain that begins with it.
     #[arg(long, value_name = "FILE", group = "trusted")]
@@ -55,32 +54,23 @@ impl Verify {
         let name = self.file.display();
         let bytes = read_bytes_within(&self.file, MAX_BUNDLE_BYTES as u64)?;
         match verify(&bytes, expected) {
-            Ok(verdict) => {
-                output.result(&VerdictView::of(&verdict))?;
-                Ok(Exit::Done)
-            }
+            Ok(verdict) => output.finish(&VerdictView::of(&verdict)),
             Err(error @ VerifyError::Unreadable { .. }) => {
                 Err(Failure::bad_input(format!("{name}: {error}")).into())
             }
             Err(error) => {
-                let code = error.code();
-                output.result(&Refused {
-                    verified: false,
-                    code,
-                    reason: error.to_string(),
-                })?;
+                let reason = error.to_string();
+                let text = format!("NOT VERIFIED: {}", printable(&reason));
+                output.result_as(
+                    &Refused {
+                        verified: false,
+                        code: error.code(),
+                        reason,
+                    },
+                    text,
+                )?;
                 Ok(Exit::No)
             }
         }
-    }
-}
-
-impl fmt::Display for Refused {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "NOT VERIFIED: {}",
-            interlock_admin::wording::printable(&self.reason)
-        )
     }
 }

@@ -12,6 +12,7 @@ use interlock_client::view::{
 };
 use interlock_client::{Client, random_key};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::client::{NodeArgs, PageArgs, PersonArgs, Sent, send_each};
@@ -19,7 +20,7 @@ use crate::consent;
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::view::{Render, time_or_dash};
+use crate::view::{Render, time_or_dash, write_next_page};
 
 /// List the requests that wait for a second person, oldest first.
 #[derive(Debug, Args)]
@@ -104,17 +105,11 @@ impl Approvals {
             with_effects: false,
         };
         let node = self.node.connect().await?;
-        let v1::ListApprovalsResponse {
-            approvals,
-            next_page,
-            total,
-        } = node.call(&request).await?;
-
-        let approvals = approvals.into_iter().map(Pending::new).collect();
+        let listed = node.call(&request).await?;
         let mut page = Listed {
-            approvals,
-            next_page,
-            total,
+            approvals: listed.approvals.into_iter().map(Pending::new).collect(),
+            next_page: listed.next_page,
+            total: listed.total,
         };
         for change in page
             .approvals
@@ -216,11 +211,8 @@ impl Approve {
 
         let (done, effect) = approve(&node, request(id)).await?;
         output.result(&done.shown())?;
-        if !output.is_json()
-            && let Some(effect) = effect
-        {
-            output.flush()?;
-            say(&effect);
+        if let Some(effect) = effect {
+            output.note(&effect)?;
         }
         Ok(Exit::Done)
     }
@@ -308,8 +300,7 @@ impl Reject {
             };
             return send_each(output, &RequestId::all(ids), send).await;
         };
-        output.result(&node.reject(request(id)).await?.shown())?;
-        Ok(Exit::Done)
+        output.finish(&node.reject(request(id)).await?.shown())
     }
 }
 
@@ -350,14 +341,14 @@ impl fmt::Display for Listed {
                 let lift = if request.lift { "lift " } else { "" };
                 format!("{lift}{} {}", request.kind, request.measure)
             };
-            table.row([
-                request.id.to_string(),
-                action,
-                time_or_dash(request.until),
-                borrower,
-                request.requested_by.clone(),
-                time_or_dash(request.expires_at),
-                request.why.clone(),
+            table.add(&[
+                &request.id,
+                &action,
+                &time_or_dash(request.until),
+                &borrower,
+                &request.requested_by,
+                &time_or_dash(request.expires_at),
+                &request.why,
             ]);
         }
         write!(f, "{table}")?;
@@ -368,11 +359,7 @@ impl fmt::Display for Listed {
             }
         }
 
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }
 
@@ -490,14 +477,7 @@ fn describe(it: &PendingItemView) -> String {
         ),
         ("", text(it.new_facts.then_some("new facts"))),
         ("notice ", text(it.notice_ref.as_ref())),
-        (
-            "newly names ",
-            it.added_identifiers
-                .iter()
-                .map(ToString::to_string)
-                .collect::<Vec<_>>()
-                .join(" and "),
-        ),
+        ("newly names ", it.added_identifiers.iter().join(" and ")),
         (
             "no longer names ",
             it.former_subject.chars().take(8).collect(),
@@ -507,7 +487,6 @@ fn describe(it: &PendingItemView) -> String {
     let given = fields.iter().filter(|(_, value)| !value.is_empty());
     given
         .map(|(label, value)| format!("{label}{value}"))
-        .collect::<Vec<_>>()
         .join(", ")
 }
 

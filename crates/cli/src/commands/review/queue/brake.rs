@@ -1,7 +1,5 @@
 //! `interlock review brake`.
 
-use std::fmt;
-
 use clap::{Args, ValueEnum};
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::people;
@@ -26,7 +24,6 @@ Example:
   interlock review brake let-through --by li --why 'the fraud ring of case 2041'")]
 pub(crate) struct Brake {
     /// What to do with the held measures.
-    #[arg(value_enum)]
     answer: Answer,
     #[command(flatten)]
     person: PersonArgs,
@@ -54,6 +51,7 @@ impl Brake {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let (by, why) = self.person.fields(&self.node).await?;
         let node = self.node.connect().await?;
+
         self.consent
             .ask_about(async || Ok(preview(&node, self.answer).await))
             .await?;
@@ -66,8 +64,11 @@ impl Brake {
         let v1::AnswerBrakeResponse {
             audit, subjects, ..
         } = node.answer_brake(request).await?;
-        output.result(&Answered { audit, subjects })?;
-        Ok(Exit::Done)
+        let text = format!(
+            "answered for {}\nentry {audit} of the audit log",
+            people(subjects)
+        );
+        output.finish_as(&Answered { audit, subjects }, text)
     }
 }
 
@@ -96,15 +97,4 @@ async fn preview(node: &Client, answer: Answer) -> String {
         "The measures of {people} who wait {will} be applied.\neffect: {}",
         previewed(&effect)
     )
-}
-
-impl fmt::Display for Answered {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let people = people(self.subjects);
-        write!(
-            f,
-            "answered for {people}\nentry {} of the audit log",
-            self.audit
-        )
-    }
 }

@@ -7,13 +7,14 @@ use interlock_admin::exit::Exit;
 use interlock_client::view::QueuePage;
 use interlock_record::Measure;
 use interlock_wire::v1;
+use itertools::Itertools as _;
 
 use crate::client::NodeArgs;
 use crate::exit::say;
 use crate::output::Output;
 use crate::table::Table;
-use crate::term::term;
-use crate::view::{Render, time_or_dash};
+use crate::term::{term, wire};
+use crate::view::{Render, time_or_dash, write_next_page};
 
 /// List announced measures that are awaiting approval, oldest first.
 #[derive(Debug, Args)]
@@ -22,7 +23,7 @@ Example:
   interlock review list --limit 20")]
 pub(crate) struct List {
     /// Only this measure.
-    #[arg(long, value_name = "MEASURE", ignore_case = true, value_parser = term::<Measure>())]
+    #[arg(long, ignore_case = true, value_parser = term::<Measure>())]
     measure: Option<Measure>,
     /// Only measures on this member's registered customers.
     #[arg(long)]
@@ -31,7 +32,7 @@ pub(crate) struct List {
     #[arg(long, value_name = "1..100", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..=100))]
     limit: u32,
     /// Continue from this page token.
-    #[arg(long, value_name = "PAGE", default_value = "")]
+    #[arg(long, default_value = "")]
     page: String,
     #[command(flatten)]
     node: NodeArgs,
@@ -40,7 +41,7 @@ pub(crate) struct List {
 impl List {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let request = v1::ListQueueRequest {
-            measure: self.measure.map(|it| v1::Measure::from(it).into()),
+            measure: self.measure.map(wire),
             customers_only: self.customers,
             answered_only: false,
             limit: self.limit,
@@ -74,31 +75,27 @@ impl Render for QueuePage {
         ])
         .right(&["FLAGS"]);
         for item in &self.items {
-            let because: Vec<String> = item
+            let because = item
                 .flags
                 .iter()
                 .map(|flag| format!("{} of {} ({})", flag.reason, flag.issuer, flag.points))
-                .collect();
-            table.row([
-                item.subject.clone(),
-                if item.customers.is_empty() {
+                .join(", ");
+            table.add(&[
+                &item.subject,
+                &if item.customers.is_empty() {
                     "-".to_owned()
                 } else {
                     item.customers.join(", ")
                 },
-                item.measure.to_string(),
-                time_or_dash(item.since),
-                item.apply.to_string(),
-                item.flag_count.to_string(),
-                because.join(", "),
+                &item.measure,
+                &time_or_dash(item.since),
+                &item.apply,
+                &item.flag_count,
+                &because,
             ]);
         }
 
         write!(f, "{table}")?;
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }

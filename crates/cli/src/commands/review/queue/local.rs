@@ -10,7 +10,7 @@ use interlock_wire::v1;
 
 use crate::client::{BorrowerArgs, NodeArgs, PageArgs};
 use crate::output::Output;
-use crate::view::Render;
+use crate::view::{Render, write_next_page};
 
 /// List this node's manual actions: exemptions, overrides, confirmations and refusals.
 #[derive(Debug, Args)]
@@ -40,8 +40,7 @@ impl Local {
             borrower,
         };
         let listed = node.list_local(request).await?;
-        output.result(&listed.shown())?;
-        Ok(Exit::Done)
+        output.finish(&listed.shown())
     }
 }
 
@@ -57,10 +56,6 @@ impl Render for LocalPage {
                 write!(f, "\n  {}", act.shown())?;
             }
         }
-        if self.next_page.is_empty() {
-            Ok(())
-        } else {
-            write!(f, "\nand more: --page {}", self.next_page)
-        }
+        write_next_page(f, &self.next_page)
     }
 }

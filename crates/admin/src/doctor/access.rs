@@ -116,8 +116,12 @@ impl Denied {
         let user = &users.node;
         let name = &user.name;
         let mut report = |what: Message, fix: Message| {
-            let why = msg!(doctor_file_access_why);
-            findings.push(Finding::wrong("FILE_OWNER", what, why, fix));
+            findings.push(Finding::wrong(
+                "FILE_OWNER",
+                what,
+                msg!(doctor_file_access_why),
+                fix,
+            ));
         };
 
         if !self.others.is_empty() {

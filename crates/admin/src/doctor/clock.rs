@@ -71,8 +71,7 @@ pub(super) fn check_compared(
     let finding = if is_wrong {
         Finding::wrong("CLOCK", what, why(), remedy)
     } else {
-        let why = msg!(doctor_clock_drift_why);
-        Finding::warning("CLOCK", what, why, remedy)
+        Finding::warning("CLOCK", what, msg!(doctor_clock_drift_why), remedy)
     };
     findings.push(finding.reported(&clock.problem, clock.problem_diagnostic.as_ref()));
     is_wrong

@@ -1,12 +1,13 @@
 //! A node's cluster: the database, leadership, lag and the other nodes.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use interlock_client::view::ClusterView;
+use interlock_files::directory_of;
 use interlock_i18n::{Message, msg};
 use interlock_node_server::cluster::{self, MembershipState};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 
 use super::database::{Database, check_settings};
 use super::finding::{Finding, State, see};
@@ -50,59 +51,63 @@ pub(super) async fn check_running(
         )
     };
     if !cluster.awaited_nodes.is_empty() {
-        let what = msg!(
-            doctor_awaited_nodes,
-            nodes = cluster.awaited_nodes.join(", ")
-        );
-        let why = msg!(doctor_awaited_nodes_why);
         findings.push(Finding::wrong(
             "CLUSTER_LEADER",
-            what,
-            why,
+            msg!(
+                doctor_awaited_nodes,
+                nodes = cluster.awaited_nodes.join(", ")
+            ),
+            msg!(doctor_awaited_nodes_why),
             see(manual::CLUSTER_LOST_COMMITS),
         ));
         return false;
     }
 
     if !cluster.problems.is_empty() {
-        let what = msg!(doctor_node_unfit);
-        let why = msg!(doctor_node_unfit_why);
-        let finding = Finding::wrong("CLUSTER_SETTINGS", what, why, see(manual::CLUSTER_UPGRADES));
+        let finding = Finding::wrong(
+            "CLUSTER_SETTINGS",
+            msg!(doctor_node_unfit),
+            msg!(doctor_node_unfit_why),
+            see(manual::CLUSTER_UPGRADES),
+        );
         findings.push(finding.saying(&cluster.problems.join("; ")));
         return false;
     }
     if cluster.settings_differ {
-        let what = msg!(doctor_settings_differ);
-        let why = msg!(doctor_settings_differ_why);
         findings.push(Finding::warning(
             "CLUSTER_SETTINGS",
-            what,
-            why,
+            msg!(doctor_settings_differ),
+            msg!(doctor_settings_differ_why),
             see(manual::CLUSTER_UPGRADES),
         ));
     }
 
     let Some(leader) = &cluster.leader else {
-        let what = msg!(doctor_no_leader);
-        let why = msg!(doctor_no_leader_why);
-        findings.push(Finding::wrong("CLUSTER_LEADER", what, why, status()));
+        findings.push(Finding::wrong(
+            "CLUSTER_LEADER",
+            msg!(doctor_no_leader),
+            msg!(doctor_no_leader_why),
+            status(),
+        ));
         return false;
     };
     let leads = msg!(doctor_leader, node = cluster.node, leader);
     findings.push(Finding::good("CLUSTER_LEADER", leads));
 
     if cluster.lag_micros > MAX_LAG_MICROS {
-        let what = msg!(doctor_lagging, seconds = seconds(cluster.lag_micros));
-        let why = msg!(doctor_lagging_why);
-        let fix = msg!(doctor_lagging_fix);
-        findings.push(Finding::warning("CLUSTER_LAG", what, why, fix));
+        findings.push(Finding::warning(
+            "CLUSTER_LAG",
+            msg!(doctor_lagging, seconds = seconds(cluster.lag_micros)),
+            msg!(doctor_lagging_why),
+            msg!(doctor_lagging_fix),
+        ));
     }
 
-    let standbys: Vec<&str> = cluster
+    let nodes = cluster
         .eligible_standbys()
-        .map(|node| node.name.as_str())
-        .collect();
-    findings.push(if standbys.is_empty() {
+        .map(|node| &node.name)
+        .join(", ");
+    findings.push(if nodes.is_empty() {
         Finding::warning(
             "CLUSTER_STANDBY",
             msg!(doctor_no_standby),
@@ -110,10 +115,7 @@ pub(super) async fn check_running(
             status(),
         )
     } else {
-        Finding::good(
-            "CLUSTER_STANDBY",
-            msg!(doctor_standbys, nodes = standbys.join(", ")),
-        )
+        Finding::good("CLUSTER_STANDBY", msg!(doctor_standbys, nodes))
     });
 
     findings.extend(versions(cluster));
@@ -142,19 +144,16 @@ pub(super) fn time_zones(status: &v1::ClusterStatus) -> Option<Finding> {
     let zones: Vec<_> = running
         .filter_map(|(it, _)| Some((&it.name, it.utc_offsets.as_ref()?)))
         .collect();
-    if zones.iter().all(|(_, offsets)| *offsets == zones[0].1) {
+    if zones.iter().map(|(_, offsets)| offsets).all_equal() {
         return None;
     }
-    let zones: Vec<_> = zones
+    let mut zones = zones
         .iter()
-        .map(|(name, offsets)| format!("{name}: UTC{offsets}"))
-        .collect();
-    let what = msg!(doctor_zones_differ);
-    let why = msg!(doctor_zones_differ_why);
+        .map(|(name, offsets)| format!("{name}: UTC{offsets}"));
     let finding = Finding::warning(
         "CLUSTER_TIME_ZONES",
-        what,
-        why,
+        msg!(doctor_zones_differ),
+        msg!(doctor_zones_differ_why),
         msg!(doctor_zones_differ_fix),
     );
     Some(finding.saying(&zones.join(", ")))
@@ -182,11 +181,12 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
         MembershipState::Unavailable(error) => database_down(site, &error),
         MembershipState::NotInitialised => outside(msg!(doctor_no_cluster), command("init")),
         MembershipState::NotJoined => outside(msg!(doctor_not_joined), command("join")),
-        MembershipState::OtherCluster => {
-            let what = msg!(doctor_other_cluster);
-            let why = msg!(doctor_other_cluster_why);
-            Finding::wrong("CLUSTER", what, why, command("join --replace"))
-        }
+        MembershipState::OtherCluster => Finding::wrong(
+            "CLUSTER",
+            msg!(doctor_other_cluster),
+            msg!(doctor_other_cluster_why),
+            command("join --replace"),
+        ),
         MembershipState::Diverged(why) => diverged(&why),
         MembershipState::Member(checks) => {
             findings.push(Finding::good("CLUSTER_DATABASE", msg!(doctor_database_up)));
@@ -198,12 +198,7 @@ pub(super) async fn check_stopped(site: &Site<'_>, findings: &mut Vec<Finding>) 
 
 /// Reports the backups of replaced stores, which nothing deletes.
 pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
-    let directory = site
-        .config
-        .last_signed
-        .parent()
-        .filter(|it| !it.as_os_str().is_empty());
-    let Ok(entries) = std::fs::read_dir(directory.unwrap_or(Path::new("."))) else {
+    let Ok(entries) = std::fs::read_dir(directory_of(&site.config.last_signed)) else {
         return;
     };
     let is_discarded = |path: &Path| {
@@ -216,51 +211,49 @@ pub(super) fn check_discarded(site: &Site<'_>, findings: &mut Vec<Finding>) {
         .flatten()
         .map(|entry| entry.path())
         .filter(|path| is_discarded(path));
-    let mut files: Vec<_> = paths.map(|path| quoted(&path)).collect();
-    files.sort();
+    let files = paths.map(|path| quoted(&path)).sorted().join(" ");
     if !files.is_empty() {
-        let what = msg!(doctor_discarded);
-        let why = msg!(doctor_discarded_why);
-        let fix = msg!(doctor_discarded_fix, files = files.join(" "));
-        findings.push(Finding::warning("CLUSTER_DISCARDED", what, why, fix));
+        findings.push(Finding::warning(
+            "CLUSTER_DISCARDED",
+            msg!(doctor_discarded),
+            msg!(doctor_discarded_why),
+            msg!(doctor_discarded_fix, files),
+        ));
     }
 }
 
 fn diverged(detail: &str) -> Finding {
-    let what = msg!(doctor_diverged);
-    let why = msg!(doctor_diverged_why);
     Finding::wrong(
         "CLUSTER_DIVERGED",
-        what,
-        why,
+        msg!(doctor_diverged),
+        msg!(doctor_diverged_why),
         see(manual::CLUSTER_LOST_COMMITS),
     )
     .saying(&detail)
 }
 
 fn database_down(site: &Site<'_>, error: &str) -> Finding {
-    let what = msg!(doctor_database_down);
-    let why = msg!(doctor_database_down_why);
-    let fix = msg!(doctor_database_down_fix, config = quoted(site.path));
-    Finding::wrong("CLUSTER_DATABASE", what, why, fix).saying(&error)
+    Finding::wrong(
+        "CLUSTER_DATABASE",
+        msg!(doctor_database_down),
+        msg!(doctor_database_down_why),
+        msg!(doctor_database_down_fix, config = quoted(site.path)),
+    )
+    .saying(&error)
 }
 
 fn versions(cluster: &ClusterView) -> Option<Finding> {
     let running = || cluster.nodes.iter().filter(|node| !node.is_absent());
-    if running()
-        .map(|node| &node.version)
-        .collect::<BTreeSet<_>>()
-        .len()
-        < 2
-    {
+    if running().map(|node| &node.version).all_equal() {
         return None;
     }
-    let versions: Vec<_> = running()
-        .map(|node| format!("{}: {}", node.name, node.version))
-        .collect();
-    let what = msg!(doctor_versions_differ);
-    let why = msg!(doctor_versions_differ_why);
-    let finding = Finding::warning("CLUSTER_VERSIONS", what, why, see(manual::CLUSTER_UPGRADES));
+    let mut versions = running().map(|node| format!("{}: {}", node.name, node.version));
+    let finding = Finding::warning(
+        "CLUSTER_VERSIONS",
+        msg!(doctor_versions_differ),
+        msg!(doctor_versions_differ_why),
+        see(manual::CLUSTER_UPGRADES),
+    );
     Some(finding.saying(&versions.join(", ")))
 }
 

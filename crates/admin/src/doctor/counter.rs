@@ -56,22 +56,18 @@ pub(super) fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
         .iter()
         .all(|it| *it == counter.addresses[0])
     {
-        let what = msg!(doctor_counter_single);
-        let why = msg!(doctor_counter_single_why);
         findings.push(Finding::warning(
             "COUNTER_ADDRESSES",
-            what,
-            why,
+            msg!(doctor_counter_single),
+            msg!(doctor_counter_single_why),
             msg!(doctor_counter_single_fix),
         ));
     }
     if site.config.local.simulated {
-        let what = msg!(doctor_counter_simulated);
-        let why = msg!(doctor_counter_down_why);
         findings.push(Finding::warning(
             "COUNTER_SIMULATED",
-            what,
-            why,
+            msg!(doctor_counter_simulated),
+            msg!(doctor_counter_down_why),
             msg!(doctor_counter_simulated_fix),
         ));
     }
@@ -95,12 +91,10 @@ pub(super) fn check_running(
         return;
     };
 
-    let what = msg!(doctor_counter_private);
-    let why = msg!(doctor_counter_private_why);
     findings.push(Finding::note(
         "ACTIVITY",
-        what,
-        why,
+        msg!(doctor_counter_private),
+        msg!(doctor_counter_private_why),
         msg!(doctor_counter_private_fix),
     ));
 
@@ -120,9 +114,12 @@ pub(super) fn check_running(
     } else if !chain.charters.policy_at(now()).has_case_disputes() {
         findings.push(old_policy());
     } else if !site.config.local.simulated {
-        let what = msg!(doctor_counter_down, unsent = counter.unsent);
-        let why = msg!(doctor_counter_down_why);
-        let finding = Finding::wrong("COUNTER", what, why, see(manual::COUNTER_UNUSABLE));
+        let finding = Finding::wrong(
+            "COUNTER",
+            msg!(doctor_counter_down, unsent = counter.unsent),
+            msg!(doctor_counter_down_why),
+            see(manual::COUNTER_UNUSABLE),
+        );
         findings.push(finding.saying(&counter.problem));
     }
 }
@@ -142,16 +139,21 @@ pub(super) fn gaps(counter: &v1::CounterStatus) -> Finding {
     } else {
         msg!(doctor_entries_missing)
     };
-    let why = msg!(doctor_entries_missing_why);
-    let fix = see(manual::COUNTER_GAPS);
-    Finding::warning("COUNTER_GAPS", what, why, fix)
+    Finding::warning(
+        "COUNTER_GAPS",
+        what,
+        msg!(doctor_entries_missing_why),
+        see(manual::COUNTER_GAPS),
+    )
 }
 
 pub(super) fn old_policy() -> Finding {
-    let what = msg!(doctor_counter_policy);
-    let why = msg!(doctor_counter_down_why);
-    let fix = msg!(doctor_counter_policy_fix, see = see(manual::COMMON_CHANGES));
-    Finding::wrong("COUNTER_POLICY", what, why, fix)
+    Finding::wrong(
+        "COUNTER_POLICY",
+        msg!(doctor_counter_policy),
+        msg!(doctor_counter_down_why),
+        msg!(doctor_counter_policy_fix, see = see(manual::COMMON_CHANGES)),
+    )
 }
 
 pub(super) fn groups(groups: u32) -> Finding {
@@ -159,14 +161,20 @@ pub(super) fn groups(groups: u32) -> Finding {
     if groups >= MIN_GROUPS {
         return Finding::good("COUNTER_GROUPS", what);
     }
-    let why = msg!(doctor_counter_groups_why);
-    let fix = msg!(doctor_counter_groups_fix);
-    Finding::warning("COUNTER_GROUPS", what, why, fix)
+    Finding::warning(
+        "COUNTER_GROUPS",
+        what,
+        msg!(doctor_counter_groups_why),
+        msg!(doctor_counter_groups_fix),
+    )
 }
 
 /// The warning that much of a member's budget is used.
 pub(super) fn budget(member: &str, used: u64, budget: u64) -> Finding {
-    let what = msg!(doctor_counter_budget, member, used, budget);
-    let why = msg!(doctor_counter_budget_why);
-    Finding::warning("COUNTER_BUDGET", what, why, see(manual::COUNTER_BUDGETS))
+    Finding::warning(
+        "COUNTER_BUDGET",
+        msg!(doctor_counter_budget, member, used, budget),
+        msg!(doctor_counter_budget_why),
+        see(manual::COUNTER_BUDGETS),
+    )
 }

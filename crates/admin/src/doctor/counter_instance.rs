@@ -66,10 +66,12 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
     }
     findings.extend(recovery(health));
     if !health.gaps.is_empty() {
-        let what = msg!(doctor_instance_gaps, members = health.gaps.join(", "));
-        let why = msg!(doctor_entries_missing_why);
-        let fix = see(manual::COUNTER_GAPS);
-        findings.push(Finding::warning("COUNTER_GAPS", what, why, fix));
+        findings.push(Finding::warning(
+            "COUNTER_GAPS",
+            msg!(doctor_instance_gaps, members = health.gaps.join(", ")),
+            msg!(doctor_entries_missing_why),
+            see(manual::COUNTER_GAPS),
+        ));
     }
     findings.extend((!health.has_supported_policy).then(old_policy));
     findings.push(groups(health.groups));
@@ -84,12 +86,10 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
         .keys()
         .filter(|it| !health.used.contains_key(it))
     {
-        let what = msg!(doctor_instance_stranger, member = member.as_str());
-        let why = msg!(doctor_instance_stranger_why);
         findings.push(Finding::warning(
             "COUNTER_MEMBER",
-            what,
-            why,
+            msg!(doctor_instance_stranger, member = member.as_str()),
+            msg!(doctor_instance_stranger_why),
             see(manual::COUNTER_BUDGETS),
         ));
     }
@@ -98,12 +98,10 @@ fn check_health(health: &Health, limits: &Limits, findings: &mut Vec<Finding>) {
 /// Says if the counter could not recover from a loss, or has not yet.
 fn recovery(health: &Health) -> Option<Finding> {
     if health.schema == 1 {
-        let what = msg!(doctor_instance_no_history);
-        let why = msg!(doctor_instance_no_history_why);
         return Some(Finding::note(
             "COUNTER_HISTORY",
-            what,
-            why,
+            msg!(doctor_instance_no_history),
+            msg!(doctor_instance_no_history_why),
             see(manual::UPGRADE),
         ));
     }

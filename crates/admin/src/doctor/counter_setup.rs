@@ -19,29 +19,28 @@ pub(super) fn check(
 ) {
     findings.extend(compare_with_charter(chain.charters.counter(), status));
     if status.awaits_activity_move {
-        let what = msg!(doctor_activity_unmoved);
-        let why = msg!(doctor_counts_partial_why);
         let fix = Message::verbatim(site.ask("activity switch"));
-        findings.push(Finding::warning("ACTIVITY_MOVE", what, why, fix));
+        findings.push(Finding::warning(
+            "ACTIVITY_MOVE",
+            msg!(doctor_activity_unmoved),
+            msg!(doctor_counts_partial_why),
+            fix,
+        ));
     } else if status.counts_partial {
-        let what = msg!(doctor_counts_partial);
-        let why = msg!(doctor_counts_partial_why);
         findings.push(Finding::warning(
             "COUNTS_PARTIAL",
-            what,
-            why,
+            msg!(doctor_counts_partial),
+            msg!(doctor_counts_partial_why),
             see(manual::COUNTER_IN_CHARTER),
         ));
     }
 
     let usable = status.counter.as_ref().filter(|it| it.problem.is_empty());
     if usable.is_some_and(|it| !it.keeps_history) {
-        let what = msg!(doctor_counter_cannot_recover);
-        let why = msg!(doctor_counter_cannot_recover_why);
         findings.push(Finding::note(
             "COUNTER_HISTORY",
-            what,
-            why,
+            msg!(doctor_counter_cannot_recover),
+            msg!(doctor_counter_cannot_recover_why),
             msg!(doctor_counter_cannot_recover_fix),
         ));
     }
@@ -69,16 +68,18 @@ fn compare_with_charter(
         if status.counter.is_none() {
             return configured.map(|_| Finding::good(CHECK, msg!(doctor_counter_waits)));
         }
-        let what = msg!(doctor_counter_unnamed);
-        let why = msg!(doctor_counter_unnamed_why);
-        return Some(Finding::note(CHECK, what, why, fix));
+        return Some(Finding::note(
+            CHECK,
+            msg!(doctor_counter_unnamed),
+            msg!(doctor_counter_unnamed_why),
+            fix,
+        ));
     };
     let from = LocalTime(terms.from).to_string();
     if terms.from > now() && configured.is_none_or(|it| it.key_check != terms.key_check.0) {
-        let what = msg!(doctor_counter_unprepared, from);
         return Some(Finding::warning(
             CHECK,
-            what,
+            msg!(doctor_counter_unprepared, from),
             msg!(doctor_counter_unprepared_why),
             fix,
         ));
@@ -95,7 +96,11 @@ fn instance(instance: &v1::CounterInstance) -> Finding {
     if instance.problem.is_empty() {
         return Finding::good(CHECK, msg!(doctor_counter_instance_up, address));
     }
-    let what = msg!(doctor_counter_instance_down, address);
-    let why = msg!(doctor_instance_why);
-    Finding::warning(CHECK, what, why, see(manual::COUNTER_UNUSABLE)).saying(&instance.problem)
+    Finding::warning(
+        CHECK,
+        msg!(doctor_counter_instance_down, address),
+        msg!(doctor_instance_why),
+        see(manual::COUNTER_UNUSABLE),
+    )
+    .saying(&instance.problem)
 }

@@ -58,22 +58,18 @@ impl Database {
 /// Warns of a server without `fsync`, and of a transaction pooler.
 pub(super) fn check_settings(checks: &DatabaseChecks, findings: &mut Vec<Finding>) {
     if !checks.has_fsync {
-        let what = msg!(doctor_no_fsync);
-        let why = msg!(doctor_no_fsync_why);
         findings.push(Finding::warning(
             "DATABASE_FSYNC",
-            what,
-            why,
+            msg!(doctor_no_fsync),
+            msg!(doctor_no_fsync_why),
             see(manual::DATABASE_DURABILITY),
         ));
     }
     if !checks.keeps_session {
-        let what = msg!(doctor_pooler);
-        let why = msg!(doctor_pooler_why);
         findings.push(Finding::warning(
             "DATABASE_POOLER",
-            what,
-            why,
+            msg!(doctor_pooler),
+            msg!(doctor_pooler_why),
             see(manual::DATABASE_POOLERS),
         ));
     }

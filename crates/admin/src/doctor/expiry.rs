@@ -14,6 +14,7 @@ use super::site::{Site, word};
 use crate::clock::now;
 use crate::manual;
 use crate::times::{LocalTime, time};
+use crate::token::role_names;
 use crate::wording::quoted;
 
 const DAY: i64 = Span::from_days(1).micros();
@@ -83,12 +84,7 @@ pub(super) fn tokens(site: &Site<'_>, all: &[v1::Token], named: &[String]) -> Ve
 
 /// The command that makes a token with the same rights, for as long.
 fn create(token: &v1::Token, name: &str) -> String {
-    let role = |role: v1::Role| {
-        role.as_str_name()
-            .trim_start_matches("ROLE_")
-            .to_lowercase()
-    };
-    let roles = token.roles().map(role).collect::<Vec<_>>().join(",");
+    let roles = role_names(token).join(",");
     let mut command = format!("token create --name {} --role {roles}", word(name));
     if let (Some(created), Some(ends)) = (time(token.created_at), time(token.expires_at)) {
         let days = (ends.0.since(created.0).micros() + DAY / 2)

@@ -11,7 +11,7 @@ use interlock_node::config::{FileUse, PepperFiles, Problem, Requirement};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::peppers::MissingPepper;
 use interlock_node_transport::config::Environment;
-use interlock_rules::charter::Charter;
+use itertools::Itertools as _;
 
 use super::finding::{Finding, see};
 use super::signer;
@@ -103,11 +103,10 @@ fn not_found(missing: &Path) -> Finding {
 /// The directories beside the one that this command runs in.
 fn directories() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(".").into_iter().flatten().flatten();
-    let mut found: Vec<_> = entries
+    entries
         .map(|entry| PathBuf::from(entry.file_name()))
-        .collect();
-    found.sort();
-    found
+        .sorted()
+        .collect()
 }
 
 /// Whether this machine has any of the node's keys: where a configuration is only kept, there are none.
@@ -311,8 +310,8 @@ fn finding(site: &Site<'_>, problem: &Problem) -> Finding {
         ),
     };
 
-    let why = msg!(doctor_cannot_start_why);
-    Finding::wrong(check, what, why, fix).saying(&format!("{:#}", problem.error))
+    Finding::wrong(check, what, msg!(doctor_cannot_start_why), fix)
+        .saying(&format!("{:#}", problem.error))
 }
 
 /// The charter does not name this node's feed, or is none.
@@ -328,21 +327,11 @@ fn other_charter(site: &Site<'_>) -> Message {
     let name = quoted(site.path);
     let charter = quoted(&site.config.charter);
     let fix = msg!(doctor_charter_mismatch_fix, config = name, charter);
-    let named = match CharterFile::read(&site.config.charter) {
-        Ok(CharterFile::Chain(chain)) => members(chain.charters.newest()),
-        Ok(CharterFile::Document(charter)) => members(&charter),
-        Err(_) => return fix,
+    let Ok(file) = CharterFile::read(&site.config.charter) else {
+        return fix;
     };
-    msg!(doctor_charter_members_fix, fix, members = named)
-}
-
-fn members(charter: &Charter) -> String {
-    charter
-        .members
-        .keys()
-        .map(ToString::to_string)
-        .collect::<Vec<_>>()
-        .join(", ")
+    let members = file.newest().members.keys().join(", ");
+    msg!(doctor_charter_members_fix, fix, members)
 }
 
 /// A key cannot be made again: the member goes on in a new feed.

@@ -82,9 +82,12 @@ fn disputed_loans(site: &Site<'_>, response: &v1::GetReportingStatusResponse) ->
 }
 
 fn unfinished_scan() -> Finding {
-    let what = msg!(doctor_arrears_unchecked);
-    let why = msg!(doctor_arrears_unchecked_why);
-    let mut finding = Finding::note("STALE_LOANS", what, why, msg!(doctor_arrears_unchecked_fix));
+    let mut finding = Finding::note(
+        "STALE_LOANS",
+        msg!(doctor_arrears_unchecked),
+        msg!(doctor_arrears_unchecked_why),
+        msg!(doctor_arrears_unchecked_fix),
+    );
     finding.is_skipped = true;
     finding
 }

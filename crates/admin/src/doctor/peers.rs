@@ -3,6 +3,7 @@
 use interlock_client::view::{AbsenceView, MAX_NAMED_MEMBERS};
 use interlock_i18n::{Message, msg};
 use interlock_wire::v1;
+use itertools::Itertools as _;
 
 use super::finding::{Finding, see};
 use super::site::{Site, word};
@@ -44,12 +45,10 @@ pub(super) fn check(
         findings.push(Finding::good("PEERS", msg!(doctor_peers_connected, count)));
     }
 
-    let newest = members
+    if members
         .iter()
-        .map(|peer| peer.newest_rules)
-        .max()
-        .unwrap_or(0);
-    if newest > status.newest_rules {
+        .any(|peer| peer.newest_rules > status.newest_rules)
+    {
         findings.push(Finding::warning(
             "PROGRAM_VERSION",
             msg!(doctor_peers_newer),
@@ -79,10 +78,7 @@ fn absent_members(site: &Site<'_>, absence: &AbsenceView) -> Option<Finding> {
 
 fn check_callbacks(peers: &[&v1::Peer], findings: &mut Vec<Finding>) {
     let called = peers.iter().filter(|peer| peer.heard_by_callback);
-    let members = called
-        .map(|peer| peer.member.as_str())
-        .collect::<Vec<_>>()
-        .join(", ");
+    let members = called.map(|peer| &peer.member).join(", ");
     if !members.is_empty() {
         findings.push(Finding::warning(
             "REACHABLE",

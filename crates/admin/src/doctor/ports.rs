@@ -37,25 +37,22 @@ pub(super) fn check(site: &Site<'_>, findings: &mut Vec<Finding>) {
     {
         findings.push(finding(site, Purpose::Members, address, &error));
     }
-    let metrics = config.metrics.as_ref().map(|metrics| metrics.listen);
     for (purpose, address) in [
-        (Purpose::Api, config.api.listen),
-        (Purpose::Metrics, metrics),
+        (Purpose::Api, config.api.listen.map(|it| it.to_string())),
+        (
+            Purpose::Metrics,
+            config.metrics.as_ref().map(|it| it.listen.to_string()),
+        ),
+        (
+            Purpose::Cluster,
+            config.cluster.as_ref().map(|it| it.listen.clone()),
+        ),
     ] {
-        let Some(address) = address.map(|address| address.to_string()) else {
-            continue;
-        };
-        if let Err(error) = listen(&address) {
+        if let Some(address) = address
+            && let Err(error) = listen(&address)
+        {
             findings.push(finding(site, purpose, &address, &error));
         }
-    }
-    if let Some(address) = config
-        .cluster
-        .as_ref()
-        .map(|cluster| cluster.listen.clone())
-        && let Err(error) = listen(&address)
-    {
-        findings.push(finding(site, Purpose::Cluster, &address, &error));
     }
 }
 

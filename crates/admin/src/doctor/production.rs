@@ -142,12 +142,20 @@ fn check_settings(site: &Site<'_>, findings: &mut Vec<Finding>) {
     let is_unmet = |setting: &&Setting| !(setting.is_met)(site.config);
 
     let missing = REQUIRED.iter().filter(is_unmet).map(|it| {
-        let what = msg!(production_missing, setting = it.name);
-        Finding::wrong(CHECK, what, (it.risk)(), it.fix(&config))
+        Finding::wrong(
+            CHECK,
+            msg!(production_missing, setting = it.name),
+            (it.risk)(),
+            it.fix(&config),
+        )
     });
     let turned_off = SAFEGUARDS.iter().filter(is_unmet).map(|it| {
-        let what = msg!(production_turned_off, setting = it.name);
-        Finding::warning(CHECK, what, (it.risk)(), it.fix(&config))
+        Finding::warning(
+            CHECK,
+            msg!(production_turned_off, setting = it.name),
+            (it.risk)(),
+            it.fix(&config),
+        )
     });
 
     let unmet: Vec<_> = missing.chain(turned_off).collect();
@@ -187,12 +195,11 @@ fn check_keys(site: &Site<'_>, chain: &Chain, findings: &mut Vec<Finding>) {
     }
     for (_, kind, what) in keys.into_iter().filter(|(key, ..)| key.is_none()) {
         let command = site.ask(&format!("charter propose --{kind}-key {id}=KEY --publish"));
-        let fix = msg!(production_no_key_fix, command);
         findings.push(Finding::wrong(
             "PRODUCTION_KEY",
             what,
             msg!(production_no_key_why),
-            fix,
+            msg!(production_no_key_fix, command),
         ));
     }
 }

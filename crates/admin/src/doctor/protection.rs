@@ -148,12 +148,16 @@ impl Details<'_> {
 
     fn held(&self, what: Message) -> Finding {
         let command = self.site.ask("breaker list");
-        let fix = msg!(
-            protection_held_fix,
-            command,
-            see = see(manual::HELD_RECORDS)
-        );
-        Finding::warning("HELD_RECORDS", what, msg!(protection_held_why), fix)
+        Finding::warning(
+            "HELD_RECORDS",
+            what,
+            msg!(protection_held_why),
+            msg!(
+                protection_held_fix,
+                command,
+                see = see(manual::HELD_RECORDS)
+            ),
+        )
     }
 
     fn no_backup(&self) -> Finding {
@@ -175,8 +179,12 @@ fn stacking(gap: ProtectionGap) -> Finding {
         }
         _ => msg!(protection_no_stacking_rule),
     };
-    let fix = msg!(protection_stacking_fix, see = see(manual::COMMON_CHANGES));
-    Finding::warning("STACKING", what, msg!(protection_stacking_why), fix)
+    Finding::warning(
+        "STACKING",
+        what,
+        msg!(protection_stacking_why),
+        msg!(protection_stacking_fix, see = see(manual::COMMON_CHANGES)),
+    )
 }
 
 fn unshared_loans(sharing: &v1::SharingStatus) -> Finding {

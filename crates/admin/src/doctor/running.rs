@@ -263,10 +263,9 @@ fn check_records(site: &Site<'_>, status: &v1::GetStatusResponse, findings: &mut
             msg!(doctor_content_unavailable_fix),
         ));
     } else if status.missing_statements > 0 {
-        let missing = status.missing_statements;
         findings.push(Finding::warning(
             "CATCHING_UP",
-            msg!(doctor_catching_up, count = missing),
+            msg!(doctor_catching_up, count = status.missing_statements),
             msg!(doctor_catching_up_why),
             msg!(doctor_catching_up_fix),
         ));

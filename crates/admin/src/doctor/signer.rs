@@ -18,11 +18,13 @@ pub(super) fn check_stopped(site: &Site<'_>) -> Option<Finding> {
     }
     Some(match site.config.probe_signer()? {
         Ok(()) => Finding::good("SIGNER", msg!(doctor_signer_answers)),
-        Err(error) => {
-            let what = msg!(doctor_signer_unusable);
-            let why = msg!(doctor_not_signing_why);
-            Finding::wrong("SIGNER", what, why, fix(site)).saying(&error)
-        }
+        Err(error) => Finding::wrong(
+            "SIGNER",
+            msg!(doctor_signer_unusable),
+            msg!(doctor_not_signing_why),
+            fix(site),
+        )
+        .saying(&error),
     })
 }
 

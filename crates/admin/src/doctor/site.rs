@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use interlock_files::directory_of;
 use interlock_node::Config;
+use itertools::Itertools as _;
 
 use super::users::Users;
 use crate::service;
@@ -71,11 +72,7 @@ impl<'a> Site<'a> {
 
 /// Several paths as a shell takes them.
 pub(super) fn paths(paths: &[PathBuf]) -> String {
-    paths
-        .iter()
-        .map(|path| quoted(path))
-        .collect::<Vec<_>>()
-        .join(" ")
+    paths.iter().map(|path| quoted(path)).join(" ")
 }
 
 /// A word as a shell takes it.

@@ -1,6 +1,5 @@
 //! The command line's side of `interlock_client`: shared options and connections.
 
-mod act;
 mod borrower;
 mod connect;
 mod each;
@@ -20,7 +19,6 @@ use clap::Args;
 use interlock_client::{Client, NodeAddress};
 use interlock_record::Span;
 
-pub(crate) use act::{ActArgs, ActFields};
 pub(crate) use borrower::{BorrowerArgs, label, report_problems, warn_of_gap};
 pub(crate) use connect::connect;
 pub(crate) use each::{Sent, send_each};
@@ -51,7 +49,7 @@ pub(crate) struct PageArgs {
     #[arg(long, value_name = "1..1000", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub(crate) limit: u32,
     /// Continue from this page token.
-    #[arg(long, value_name = "PAGE", default_value = "")]
+    #[arg(long, default_value = "")]
     pub(crate) page: String,
 }
 
@@ -94,11 +92,7 @@ impl NodeArgs {
     /// [`Failure`] when nobody answers there.
     pub(crate) async fn connect(&self) -> Result<Client, Failure> {
         let timeout = duration(self.timeout);
-        match self
-            .address
-            .clone()
-            .map_or_else(usual::named, |address| Ok(Some(address)))?
-        {
+        match usual::named(self.address.clone())? {
             Some(address) => connect(&address, timeout).await,
             None => usual::connect(timeout).await,
         }

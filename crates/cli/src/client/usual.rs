@@ -24,10 +24,10 @@ pub(crate) fn ask_by_default(address: NodeAddress) {
     let _ = BEFORE_COMMAND.set(address);
 }
 
-/// The node that is named outside the command; none: nobody names one.
-pub(super) fn named() -> Result<Option<NodeAddress>, Failure> {
-    if let Some(address) = BEFORE_COMMAND.get() {
-        return Ok(Some(address.clone()));
+/// The node that the command names, or else the one that is named outside it.
+pub(super) fn named(in_command: Option<NodeAddress>) -> Result<Option<NodeAddress>, Failure> {
+    if let Some(address) = in_command.or_else(|| BEFORE_COMMAND.get().cloned()) {
+        return Ok(Some(address));
     }
     let Some(text) = env::var_os(VARIABLE).filter(|text| !text.is_empty()) else {
         return Ok(None);
@@ -52,8 +52,7 @@ pub(super) async fn connect(timeout: Duration) -> Result<Client, Failure> {
 /// # Errors
 /// [`Failure`] when the environment is invalid.
 pub(crate) fn connect_anonymously(address: Option<NodeAddress>) -> Result<Client, Failure> {
-    let address = address.map_or_else(named, |address| Ok(Some(address)))?;
-    let address = address.map_or_else(|| LOOPBACK.parse(), Ok)?;
+    let address = named(address)?.map_or_else(|| LOOPBACK.parse(), Ok)?;
     let options = Options {
         ca_pem: ca_pem(&address)?,
         ..Options::default()

@@ -2,11 +2,8 @@
 
 mod audit;
 mod console;
-mod exempt;
 mod explain;
 mod export;
-mod lift;
-mod r#override;
 mod proof;
 mod queue;
 mod report;

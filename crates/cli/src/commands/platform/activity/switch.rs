@@ -1,7 +1,5 @@
 //! `interlock activity switch`.
 
-use std::fmt;
-
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_wire::v1;
@@ -38,16 +36,22 @@ impl Switch {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let node = self.audit.attach(&self.node.connect().await?);
         let status = node.call(&v1::GetStatusRequest {}).await?;
-        if status.counter.is_some() && !status.awaits_activity_move {
-            say(
-                "warning: this member has already switched; entries that it erased before the counter kept history may return",
-            );
-        }
+        let mut may_be_repeat = status.counter.is_some() && !status.awaits_activity_move;
         let mut request = v1::MoveActivityRequest::default();
         let mut moved = MovedActivity::default();
         let mut lost = 0;
         loop {
             let page = node.call(&request).await?;
+
+            // A member that has always used the counter has nothing in the feeds, and never switched.
+            let counts = [page.applications, page.loans, page.disputes, page.skipped];
+            if may_be_repeat && counts != [0; 4] {
+                may_be_repeat = false;
+                say(
+                    "warning: this member has already switched; entries that it erased before the counter kept history may return",
+                );
+            }
+
             moved.applications += u64::from(page.applications);
             moved.loans += u64::from(page.loans);
             moved.disputes += u64::from(page.disputes);
@@ -59,27 +63,24 @@ impl Switch {
             request.page_token = page.next_page_token;
         }
 
-        output.result(&moved)?;
+        let MovedActivity {
+            applications,
+            loans,
+            disputes,
+            skipped,
+        } = moved;
+        let text = format!(
+            "applications sent  {applications}\n\
+             loans sent         {loans}\n\
+             disputes sent      {disputes}\n\
+             skipped            {skipped}"
+        );
+        output.result_as(&moved, text)?;
         if lost > 0 {
             say(&format!(
                 "warning: a restore has lost the case number or content of {lost} of your applications and loans, so they were not sent: report your running loans again, and then repeat this command"
             ));
         }
         Ok(Exit::Done)
-    }
-}
-
-impl fmt::Display for MovedActivity {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            applications,
-            loans,
-            disputes,
-            skipped,
-        } = self;
-        writeln!(f, "applications sent  {applications}")?;
-        writeln!(f, "loans sent         {loans}")?;
-        writeln!(f, "disputes sent      {disputes}")?;
-        write!(f, "skipped            {skipped}")
     }
 }

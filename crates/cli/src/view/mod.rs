@@ -24,7 +24,6 @@ use serde::Serialize;
 
 pub(crate) use activity::{ActivityTable, SharedTables};
 pub(crate) use arithmetic::{Arithmetic, standing_name};
-pub(crate) use attributes::Scorecard;
 pub(crate) use effect::previewed;
 pub(crate) use interlock_wire::timestamp;
 pub(crate) use publish::warnings;

@@ -39,7 +39,7 @@ pub struct Attributes {
     pub activity_unknown: bool,
 }
 
-/// The arrears observed in the last months of 30 days. For calendar months, read [`v1::OverdueWindow`].
+/// The arrears observed in the last months of 30 days.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct OverdueWindow {
     /// The length of the window.
@@ -52,6 +52,8 @@ pub struct OverdueWindow {
     pub worst_severity: Option<Severity>,
     /// Whether the window is longer than the available history.
     pub partial: bool,
+    /// The calendar months with such a report.
+    pub calendar_months: u32,
 }
 
 impl From<v1::Attributes> for Attributes {
@@ -62,6 +64,7 @@ impl From<v1::Attributes> for Attributes {
             overdue_months: it.overdue_months,
             worst_severity: it.worst_severity().try_into().ok(),
             partial: it.partial,
+            calendar_months: it.calendar_months(),
         };
         let lenders = |v1::LenderWindow {
                            days,

@@ -131,7 +131,7 @@ pub struct Rule {
 }
 
 /// From how many lenders on activities bring a measure about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 pub struct ActivityRule {
     /// Which activities.
     pub kind: ActivityKind,

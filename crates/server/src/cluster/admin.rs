@@ -19,6 +19,7 @@ use interlock_store::Store;
 use interlock_types::loss::LossRow;
 use interlock_wire::sibling::{LeaderState, Step};
 use prost::Message as _;
+use serde::Serialize;
 
 use super::discarded::{Backup, Discarded};
 use super::history::{History, Parting};
@@ -34,7 +35,7 @@ use crate::runtime::startup::Node;
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
 /// The result of [`init`].
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Initialised {
     /// The new cluster's id.
     pub cluster: String,
@@ -62,7 +63,7 @@ pub struct Joined {
 }
 
 /// The result of [`detach`].
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Detached {
     /// The last step that the store has.
     pub step: u64,

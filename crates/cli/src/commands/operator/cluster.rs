@@ -176,14 +176,6 @@ Writes that this node has not applied are lost, and cursors become invalid. If a
 cluster ever runs again, the member's feed forks permanently.";
 
 #[derive(Debug, Serialize)]
-struct Initialised {
-    cluster: String,
-    step: u64,
-    replaced: bool,
-    synchronous_replication: bool,
-}
-
-#[derive(Debug, Serialize)]
 struct Joined {
     from: String,
     step: u64,
@@ -201,12 +193,6 @@ struct Discarded {
     loans: u64,
     customers: bool,
     audit: Vec<AuditView>,
-}
-
-#[derive(Debug, Serialize)]
-struct Detached {
-    step: u64,
-    forced: bool,
 }
 
 impl ClusterCommand {
@@ -257,32 +243,19 @@ impl Init {
         if self.replace {
             self.consent.ask(REPLACE_CLUSTER).await?;
         }
-        let cluster::Initialised {
-            cluster,
-            step,
-            replaced,
-            synchronous_replication,
-        } = Box::pin(cluster::init(materials, self.replace))
+        let initialised = Box::pin(cluster::init(materials, self.replace))
             .await
             .map_err(classified)?;
-        let next = if replaced {
+        let next = if initialised.replaced {
             "start this node, then run `interlock cluster join --replace` on the others\n\
              LOST     writes that this node had not applied (interlock store acknowledge)"
         } else {
             "start this node, then run `interlock cluster join` on the others"
         };
-        let text = format!("cluster  {cluster}\nnext     {next}");
-        output.result_as(
-            &Initialised {
-                cluster,
-                step,
-                replaced,
-                synchronous_replication,
-            },
-            text,
-        )?;
+        let text = format!("cluster  {}\nnext     {next}", initialised.cluster);
+        output.result_as(&initialised, text)?;
         output.flush()?;
-        if !synchronous_replication {
+        if !initialised.synchronous_replication {
             say(
                 "warning: PostgreSQL has no synchronous standby, so its failover can lose acknowledged writes",
             );
@@ -358,18 +331,18 @@ impl Detach {
         self.consent
             .ask(if self.force { FORCE_DETACH } else { DETACH })
             .await?;
-        let cluster::Detached { step, forced } = Box::pin(cluster::detach(materials, self.force))
+        let detached = Box::pin(cluster::detach(materials, self.force))
             .await
             .map_err(classified)?;
-        let lost = if forced {
+        let lost = if detached.forced {
             "LOST     any later writes (interlock store acknowledge)\n"
         } else {
             ""
         };
         let next = "next     remove [cluster] from the configuration, and start this node only";
         output.finish_as(
-            &Detached { step, forced },
-            format!("detached at step {step}\n{lost}{next}"),
+            &detached,
+            format!("detached at step {}\n{lost}{next}", detached.step),
         )
     }
 }

@@ -4,7 +4,8 @@ use std::fmt;
 
 use interlock_admin::exit::Exit;
 use interlock_client::view::{
-    ActivityView, ApplicationView, FreshnessView, Hint, SeenView, SharedIdentifierView, Term,
+    ActivityView, ApplicationView, Attributes, FreshnessView, Hint, SeenView, SharedIdentifierView,
+    Term,
 };
 use interlock_record::Measure;
 use interlock_wire::v1;
@@ -14,7 +15,7 @@ use super::lookup::NO_ATTRIBUTES;
 use crate::client::{ReadinessArgs, label, report_problems};
 use crate::exit::say;
 use crate::output::Output;
-use crate::view::{Render, Scorecard, SharedTables};
+use crate::view::{Render, SharedTables};
 
 /// The arguments that decide how an answer is shown.
 pub(super) struct AnswerOptions {
@@ -52,7 +53,7 @@ struct Answer {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Scorecard>,
+    attributes: Option<Box<Attributes>>,
     /// The recorded application; empty in simulated mode.
     activity: String,
     /// Whether it had been recorded before.
@@ -74,10 +75,9 @@ struct SharedArgument {
 impl AnswerOptions {
     pub(super) fn print(
         self,
-        mut response: v1::CheckApplicationResponse,
+        response: v1::CheckApplicationResponse,
         output: &mut Output,
     ) -> anyhow::Result<Exit> {
-        let attributes = response.attributes.take().map(Scorecard::from);
         let v1::CheckApplicationResponse {
             counts_partial,
             counts_recovering,
@@ -91,7 +91,7 @@ impl AnswerOptions {
         }
         let is_well_formed = report_problems(&self.labels, &view.applicant.identifiers);
         let applicant = view.applicant;
-        if self.attributes && attributes.is_none() && view.counts.is_some() {
+        if self.attributes && applicant.attributes.is_none() && view.counts.is_some() {
             say(NO_ATTRIBUTES);
         }
 
@@ -115,7 +115,7 @@ impl AnswerOptions {
             shared_identifiers: shared.collect(),
             complete: applicant.complete,
             verify_identity: applicant.verify_identity,
-            attributes,
+            attributes: applicant.attributes,
             activity: view.activity,
             known: view.known,
             recorded: view.recorded,

@@ -5,7 +5,7 @@ use std::fmt;
 use clap::Args;
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::short;
-use interlock_client::view::{FreshnessView, Hint, LookupView, SubjectView, Term};
+use interlock_client::view::{Attributes, FreshnessView, Hint, SubjectView, Term};
 use interlock_record::Measure;
 use interlock_wire::v1;
 use serde::Serialize;
@@ -17,7 +17,7 @@ use crate::client::{
 use crate::output::Output;
 use crate::table::Table;
 use crate::term::term;
-use crate::view::{Render, Scorecard, time_or_dash};
+use crate::view::{Render, time_or_dash};
 
 pub(super) const NO_ATTRIBUTES: &str =
     "warning: attributes are missing; they need an identity document";
@@ -85,7 +85,7 @@ struct PersonView {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     verify_identity: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Scorecard>,
+    attributes: Option<Box<Attributes>>,
 }
 
 #[derive(Debug, Serialize)]
@@ -96,8 +96,6 @@ struct Row {
     origin: Option<Origin>,
     #[serde(flatten)]
     decision: SubjectView,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    attributes: Option<Scorecard>,
 }
 
 impl Lookup {
@@ -132,9 +130,7 @@ impl Lookup {
         };
 
         let node = self.node.connect().await?;
-        let mut response = node.call(&request).await?;
-        let (attributes, mut of_rows) = take_attributes(&mut response);
-        let response = LookupView::from(response);
+        let response = node.lookup(request).await?;
         self.readiness.check(&response.freshness)?;
 
         let (person, decisions) = match response.applicants.into_iter().next() {
@@ -144,7 +140,7 @@ impl Lookup {
                     decided_by: applicant.decided_by.map(|index| label(&labels, index)),
                     complete: applicant.complete && !has_refused,
                     verify_identity: applicant.verify_identity,
-                    attributes,
+                    attributes: applicant.attributes,
                 };
                 (Some(person), applicant.identifiers)
             }
@@ -153,7 +149,7 @@ impl Lookup {
 
         let has_attributes = match &person {
             Some(person) => person.attributes.is_some(),
-            None => of_rows.iter().all(Option::is_some),
+            None => decisions.iter().all(|it| it.attributes.is_some()),
         };
         if self.attributes && !has_attributes {
             let advice = if self.allow_unknown_activity {
@@ -178,7 +174,6 @@ impl Lookup {
                 argument: label(&labels, index),
                 origin: named.get(index).and_then(|it| it.origin.clone()),
                 decision,
-                attributes: of_rows[index].take(),
             })
             .collect();
 
@@ -194,20 +189,6 @@ impl Lookup {
             Exit::Refused
         })
     }
-}
-
-/// Removes the attributes of the person, and those of each identifier or subject.
-fn take_attributes(
-    response: &mut v1::LookupResponse,
-) -> (Option<Scorecard>, Vec<Option<Scorecard>>) {
-    let (of_person, decisions) = match response.applicants.first_mut() {
-        Some(person) => (person.attributes.take(), &mut person.identifiers),
-        None => (None, &mut response.decisions),
-    };
-    let of_rows = decisions
-        .iter_mut()
-        .map(|it| it.attributes.take().map(|it| (*it).into()));
-    (of_person.map(Into::into), of_rows.collect())
 }
 
 impl fmt::Display for Answer {
@@ -272,7 +253,7 @@ impl fmt::Display for Answer {
         let of_subjects = self
             .decisions
             .iter()
-            .map(|it| (it.argument.as_str(), &it.attributes));
+            .map(|it| (it.argument.as_str(), &it.decision.attributes));
         for (whose, attributes) in of_person.chain(of_subjects) {
             if let Some(attributes) = attributes {
                 writeln!(f, "\nattributes of {whose}:\n{}\n", attributes.shown())?;

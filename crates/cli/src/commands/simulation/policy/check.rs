@@ -7,9 +7,9 @@ use clap::Args;
 use interlock_admin::charter::check_complete;
 use interlock_admin::exit::Exit;
 use interlock_admin::wording::counted;
-use interlock_record::{ActivityKind, CureKind, IdType, Measure, Reason, Severity, Span};
+use interlock_record::{CureKind, IdType, Measure, Reason, Severity, Span};
 use interlock_rules::policy::{
-    Confirm, CureScope, Policy,
+    ActivityRule, Confirm, CureScope, Policy,
     warnings::{reach, warnings},
 };
 use itertools::Itertools as _;
@@ -53,7 +53,7 @@ struct Summary {
     rules: Vec<RuleRow>,
     /// The measures that wait for a person.
     manual: Vec<Measure>,
-    activities: Vec<ActivityRow>,
+    activities: Vec<ActivityRule>,
     id_types: Vec<IdTypeRow>,
     cures: Vec<CureRow>,
     warnings: Vec<String>,
@@ -80,14 +80,6 @@ struct RuleRow {
     /// How many groups it takes at least; none if nothing can meet the rule.
     least_groups: Option<u64>,
     confirm: &'static str,
-}
-
-#[derive(Debug, Serialize)]
-struct ActivityRow {
-    kind: ActivityKind,
-    within: Span,
-    lenders: u64,
-    measure: Measure,
 }
 
 #[derive(Debug, Serialize)]
@@ -152,12 +144,6 @@ impl Summary {
                 .map(|step| (step.after, step.percent))
                 .collect(),
         });
-        let activities = policy.activities.iter().map(|it| ActivityRow {
-            kind: it.kind,
-            within: it.within,
-            lenders: it.lenders,
-            measure: it.measure,
-        });
         let ceilings = policy.id_type_ceilings.iter();
         let cures = policy.cures.iter().map(|(&cure, it)| CureRow {
             cure,
@@ -181,7 +167,7 @@ impl Summary {
             overdue_days: policy.overdue_days,
             rules: Measure::ALL.iter().rev().flat_map(rules_of).collect(),
             manual: Measure::ALL.iter().copied().filter(is_manual).collect(),
-            activities: activities.collect(),
+            activities: policy.activities.clone(),
             id_types: ceilings
                 .map(|(&id_type, &ceiling)| IdTypeRow { id_type, ceiling })
                 .collect(),
@@ -211,7 +197,7 @@ impl Summary {
 
         let mut activities =
             Table::new(&["MEASURE", "LENDERS", "ACTIVITY", "WITHIN"]).right(&["LENDERS"]);
-        for ActivityRow {
+        for ActivityRule {
             kind,
             within,
             lenders,

@@ -21,7 +21,7 @@ use interlock_node::writer::Freshness;
 use interlock_record::{Measure, Statement, SubjectTag, Time};
 use interlock_rules::charter::{Charters, UnreadableCharter};
 use interlock_rules::policy::{Policy, Schedule};
-use interlock_rules::timeline::{FlagScore, FlagStatus, MeasureScore, cured_at};
+use interlock_rules::timeline::{FlagScore, cured_at};
 use interlock_wire::{
     Diagnose, ErrorReason, Violations, refusal, refusal_for_approval, refusal_for_now, timestamp,
     v1,
@@ -347,7 +347,7 @@ pub(crate) fn flag_accounts(
                 time: Some(timestamp(placed.position.time)),
                 observed_at: Some(timestamp(flag.observed_at)),
                 expires_at: flag.expires_at.map(timestamp),
-                standing: standing(account.standing).into(),
+                standing: v1::Standing::from(account.standing).into(),
                 base: account.factors.base,
                 trust: saturated(account.factors.trust),
                 decay: saturated(account.factors.decay),
@@ -362,39 +362,6 @@ pub(crate) fn flag_accounts(
             })
         })
         .collect()
-}
-
-fn standing(standing: FlagStatus) -> v1::Standing {
-    match standing {
-        FlagStatus::Counts => v1::Standing::Counts,
-        FlagStatus::NotYet => v1::Standing::NotYet,
-        FlagStatus::Expired => v1::Standing::Expired,
-        FlagStatus::TakenBack => v1::Standing::TakenBack,
-        FlagStatus::Replaced => v1::Standing::Replaced,
-        FlagStatus::Settled => v1::Standing::Settled,
-        FlagStatus::Echo => v1::Standing::Echo,
-        FlagStatus::Held => v1::Standing::Held,
-        FlagStatus::ReasonUnnamed => v1::Standing::ReasonUnnamed,
-        FlagStatus::NotPropagated => v1::Standing::NotPropagated,
-    }
-}
-
-pub(crate) fn measure_account(account: &MeasureScore) -> v1::MeasureAccount {
-    let rules = account.rules.iter().map(|rule| v1::RuleAccount {
-        points: rule.rule.points,
-        issuers: rule.rule.issuers,
-        peer_permille: rule.rule.peer_permille,
-        exit_points: rule.exit_points,
-        entered: rule.entered,
-        kept: rule.kept,
-    });
-    v1::MeasureAccount {
-        measure: measure_number(account.measure),
-        points: account.points,
-        issuers: account.issuers,
-        peer_permille: account.peer_permille,
-        rules: rules.collect(),
-    }
 }
 
 /// The manual actions that are stored for a subject.

@@ -32,6 +32,7 @@ mod generated;
 mod list_limit;
 mod peer_frames;
 mod refusal;
+mod scores;
 mod terms;
 mod time;
 

@@ -65,11 +65,7 @@ impl ReadContext {
             split_evidence,
             decision: Some(decision),
             flags,
-            measures: explanation
-                .measures
-                .iter()
-                .map(responses::measure_account)
-                .collect(),
+            measures: explanation.measures.iter().map(Into::into).collect(),
             activities: rules.map(Into::into).collect(),
             counts: has_counts.then(counts),
             counts_partial: has_counts && is_outdated,

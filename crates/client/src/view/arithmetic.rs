@@ -2,7 +2,6 @@
 //! changed. `explain` has it from a node and `decision verify` from a file; both show it with this.
 
 use interlock_record::{IdType, Measure, Reason, Severity, Time, hex};
-use interlock_rules::timeline;
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -218,31 +217,6 @@ impl From<v1::MeasureAccount> for MeasureView {
 
         Self {
             measure: Term::from_wire(account.measure),
-            sums,
-            entered: account.rules.iter().any(|rule| rule.entered),
-            rules: account.rules.iter().map(rule).collect(),
-        }
-    }
-}
-
-impl From<&timeline::MeasureScore> for MeasureView {
-    fn from(account: &timeline::MeasureScore) -> Self {
-        let sums = Amounts::new(account.points, account.issuers, account.peer_permille);
-
-        let rule = |account: &timeline::RuleEvaluation| {
-            let rule = account.rule;
-            let needs = Amounts::new(rule.points, rule.issuers, rule.peer_permille);
-            RuleView {
-                needs,
-                exit_points: account.exit_points,
-                entered: account.entered,
-                kept: account.kept,
-                missing: needs.beyond(sums),
-            }
-        };
-
-        Self {
-            measure: account.measure.into(),
             sums,
             entered: account.rules.iter().any(|rule| rule.entered),
             rules: account.rules.iter().map(rule).collect(),

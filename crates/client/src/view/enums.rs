@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use interlock_rules::timeline;
 use interlock_wire::v1;
 use serde::{Serialize, Serializer};
 
@@ -301,23 +300,6 @@ string_enum! {
         StaleFrontier = "STALE_FRONTIER",
         HiddenFeed = "HIDDEN_FEED",
         Undelivered = "UNDELIVERED",
-    }
-}
-
-impl From<timeline::FlagStatus> for Standing {
-    fn from(standing: timeline::FlagStatus) -> Self {
-        match standing {
-            timeline::FlagStatus::Counts => Self::Counts,
-            timeline::FlagStatus::NotYet => Self::NotYet,
-            timeline::FlagStatus::Expired => Self::Expired,
-            timeline::FlagStatus::TakenBack => Self::TakenBack,
-            timeline::FlagStatus::Replaced => Self::Replaced,
-            timeline::FlagStatus::Settled => Self::Settled,
-            timeline::FlagStatus::Echo => Self::Echo,
-            timeline::FlagStatus::Held => Self::Held,
-            timeline::FlagStatus::ReasonUnnamed => Self::ReasonUnnamed,
-            timeline::FlagStatus::NotPropagated => Self::NotPropagated,
-        }
     }
 }
 

@@ -9,6 +9,7 @@ use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
 use interlock_record::{FeedId, Flag, Measure, Statement};
 use interlock_rules::timeline::FlagScore;
+use interlock_wire::v1;
 use serde::ser::SerializeStruct as _;
 use serde::{Serialize, Serializer};
 
@@ -145,7 +146,7 @@ impl VerdictView {
                 .explanation
                 .measures
                 .iter()
-                .map(Into::into)
+                .map(|it| v1::MeasureAccount::from(it).into())
                 .collect(),
             transitions: transitions.collect(),
             in_force: in_force
@@ -244,7 +245,7 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedF
         observed_at: Some(flag.observed_at),
         expires_at: flag.expires_at,
         cured_at: None,
-        standing: account.standing.into(),
+        standing: v1::Standing::from(account.standing).into(),
         base: factors.base,
         trust: percent(factors.trust),
         decay: percent(factors.decay),

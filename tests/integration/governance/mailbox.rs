@@ -4,9 +4,7 @@ use std::path::PathBuf;
 
 use interlock_client::view::ErrorReason;
 use interlock_node_transport::connection::Dial as _;
-use interlock_rules::charter::{
-    Charter, CharterSignature, MAX_CHARTER_BYTES, MAX_SIGNATURES, file::SignatureEntry,
-};
+use interlock_rules::charter::{Charter, CharterSignature, MAX_CHARTER_BYTES, MAX_SIGNATURES};
 use interlock_types::drafts::{MAX_DRAFTS_PER_NODE, MAX_VOTES_PER_NODE};
 use interlock_wire::peer::draft_offers_client::DraftOffersClient;
 use interlock_wire::{peer, v1};
@@ -47,9 +45,7 @@ impl Proposal {
     fn signature(&self, consortium: &Consortium, member: &str) -> CharterSignature {
         let text = std::fs::read_to_string(consortium.sign(&self.file, member))
             .expect("the program wrote it");
-        serde_json::from_str::<SignatureEntry>(&text)
-            .expect("a signature")
-            .into()
+        serde_json::from_str::<CharterSignature>(&text).expect("a signature")
     }
 
     pub(crate) fn vote(&self, consortium: &Consortium, member: &str) -> v1::VoteForDraftRequest {

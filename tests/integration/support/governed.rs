@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use interlock_node_transport::connection::Dial as _;
 use interlock_record::{FeedId, Time};
-use interlock_rules::charter::{CharterSignature, SignedCharter, file::SignatureEntry};
+use interlock_rules::charter::{CharterSignature, SignedCharter};
 use interlock_wire::peer::OfferChartersRequest;
 use interlock_wire::peer::charter_offers_client::CharterOffersClient;
 use serde_json::Value;
@@ -154,9 +154,7 @@ impl Consortium {
         let read = |file: &Path| std::fs::read_to_string(file).expect("the program wrote it");
         let signatures = signers.iter().map(|member| -> CharterSignature {
             let text = read(&self.sign(document, member));
-            serde_json::from_str::<SignatureEntry>(&text)
-                .expect("a signature")
-                .into()
+            serde_json::from_str::<CharterSignature>(&text).expect("a signature")
         });
         let version = SignedCharter {
             document: read(document),

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
+use interlock_rules::charter::{Charter, CharterSignature};
 
 use crate::exit::Failure;
 use crate::file::read_text;
@@ -15,13 +15,13 @@ pub const DIFFERENT_LINE_ENDINGS: &str = "it is a signature of a copy with diffe
 /// # Errors
 /// When it cannot be read, or is another kind of file.
 pub fn read_signature(file: &Path) -> anyhow::Result<CharterSignature> {
-    let entry: SignatureEntry = serde_json::from_str(&read_text(file)?).map_err(|error| {
+    serde_json::from_str(&read_text(file)?).map_err(|error| {
         let name = file.display();
         Failure::bad_input(format!(
             "{name}: expected a signature of `charter sign`: {error}"
         ))
-    })?;
-    Ok(entry.into())
+        .into()
+    })
 }
 
 /// Why a signature counts towards neither quorum of `next`; none if it counts.

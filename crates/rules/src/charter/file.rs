@@ -2,11 +2,10 @@
 //! `interlock charter export` writes, with everyone's signatures.
 
 use crate::text::{FileError, quoted};
-use interlock_record::{MemberId, PublicKey, Signature};
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 
-use super::{Charter, CharterSignature, Role, SignedCharter};
+use super::{Charter, SignedCharter};
 
 /// The value of a chain file's `kind`.
 pub const CHAIN_KIND: &str = "interlock charter chain 1";
@@ -21,78 +20,15 @@ pub struct ChainFile {
     pub kind: String,
     /// The versions, the first one first.
     #[serde(deserialize_with = "at_least_one")]
-    pub charters: Vec<CharterEntry>,
-}
-
-/// One version.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CharterEntry {
-    /// The document.
-    pub document: String,
-    /// Who signed it.
-    #[serde(default)]
-    pub signatures: Vec<SignatureEntry>,
-}
-
-/// A signature of a charter version.
-#[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(deny_unknown_fields)]
-pub struct SignatureEntry {
-    /// Who signed.
-    pub member: MemberId,
-    /// With which of its keys.
-    pub role: Role,
-    /// The public half of that key.
-    pub key: PublicKey,
-    /// The signature.
-    pub signature: Signature,
+    pub charters: Vec<SignedCharter>,
 }
 
 impl ChainFile {
     /// The file of these versions, the first one first.
     pub fn of(charters: &[SignedCharter]) -> Self {
-        let entry = |signed: &SignedCharter| CharterEntry {
-            document: signed.document.clone(),
-            signatures: signed.signatures.iter().map(Into::into).collect(),
-        };
         Self {
             kind: CHAIN_KIND.to_owned(),
-            charters: charters.iter().map(entry).collect(),
-        }
-    }
-}
-
-impl From<&CharterSignature> for SignatureEntry {
-    fn from(signed: &CharterSignature) -> Self {
-        let CharterSignature {
-            member,
-            role,
-            key,
-            signature,
-        } = *signed;
-        Self {
-            member,
-            role,
-            key,
-            signature,
-        }
-    }
-}
-
-impl From<SignatureEntry> for CharterSignature {
-    fn from(entry: SignatureEntry) -> Self {
-        let SignatureEntry {
-            member,
-            role,
-            key,
-            signature,
-        } = entry;
-        Self {
-            member,
-            role,
-            key,
-            signature,
+            charters: charters.to_vec(),
         }
     }
 }
@@ -131,11 +67,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
         )));
     }
 
-    let later = entries.map(|entry| SignedCharter {
-        document: entry.document,
-        signatures: entry.signatures.into_iter().map(Into::into).collect(),
-    });
-    Ok((first, later.collect()))
+    Ok((first, entries.collect()))
 }
 
 /// An error of the JSON reader, with file and line.
@@ -164,7 +96,9 @@ fn chain_kind<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::E
     )))
 }
 
-fn at_least_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<CharterEntry>, D::Error> {
+fn at_least_one<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<SignedCharter>, D::Error> {
     let charters = Vec::deserialize(deserializer)?;
     if charters.is_empty() {
         return Err(D::Error::custom("expected at least one charter"));
@@ -175,6 +109,7 @@ fn at_least_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Charte
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::charter::Role;
 
     const DOCUMENT: &str = "format = 1\nname = \"x\"\nversion = 0\n";
 

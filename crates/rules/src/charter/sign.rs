@@ -39,7 +39,8 @@ impl Role {
 }
 
 /// One member's signature of a charter version.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct CharterSignature {
     /// Who signed.
     pub member: MemberId,
@@ -130,11 +131,13 @@ impl SignerKey {
 }
 
 /// A charter version as nodes exchange it: the document and its signatures.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct SignedCharter {
     /// The document's text, exactly as it was signed.
     pub document: String,
     /// The signatures.
+    #[serde(default)]
     pub signatures: Vec<CharterSignature>,
 }
 

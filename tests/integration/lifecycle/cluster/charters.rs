@@ -1,6 +1,6 @@
 //! Drafting and signing charter versions, and adopting them from files.
 
-use interlock_rules::charter::{Charter, CharterSignature, file::SignatureEntry};
+use interlock_rules::charter::{Charter, CharterSignature};
 use interlock_wire::v1;
 
 use super::{Cluster, LENDERS, Lender, timestamp};
@@ -63,8 +63,9 @@ impl Cluster<'_> {
 
     pub(in super::super) fn signature(&self, of: &Proposal, by: Lender) -> v1::CharterSignature {
         let text = self.read(&self.sign(&of.file, by));
-        let entry: SignatureEntry = serde_json::from_str(&text).expect("the file is a signature");
-        v1::CharterSignature::from(&CharterSignature::from(entry))
+        let signature: CharterSignature =
+            serde_json::from_str(&text).expect("the file is a signature");
+        v1::CharterSignature::from(&signature)
     }
 
     pub(in super::super) async fn await_next_version(&mut self) {

@@ -16,7 +16,7 @@ use interlock_admin::secret::{read_secret, write_public};
 use interlock_admin::times::LocalTime;
 use interlock_admin::wording::quoted;
 use interlock_record::{MemberId, SigningKey};
-use interlock_rules::charter::{Charter, CharterSignature, Role, file::SignatureEntry};
+use interlock_rules::charter::{Charter, CharterSignature, Role};
 use serde::Serialize;
 
 use super::exceptions::LateArgs;
@@ -125,7 +125,7 @@ impl Sign {
             .map(|chain| verify(&chain, &charter, &signature))
             .transpose()?;
 
-        let entry = serde_json::to_string(&SignatureEntry::from(&signature))?;
+        let entry = serde_json::to_string(&signature)?;
         write_public(&self.out, &format!("{entry}\n"))?;
         output.finish(&Signed {
             file: self.out,

@@ -236,6 +236,12 @@ impl fmt::Display for FeedId {
     }
 }
 
+impl serde::Serialize for FeedId {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
 /// Where a statement stands: statements are ordered by time, member, feed, sequence and index, and
 /// *later* means that order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use interlock_engine::ledger::LedgerError;
 use interlock_engine::replica::{
-    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, LocalEvent,
-    event_names_lender,
+    DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, event_names_lender,
 };
 use interlock_wire::{Violations, timestamp, v1};
 use serde_json::{Value, json};
@@ -133,51 +132,10 @@ fn message(
 
 fn detail(event: &JournalEvent) -> Value {
     match event {
-        JournalEvent::Statement {
-            kind,
-            id,
-            subject,
-            feed,
-            sequence,
-            ..
-        } => json!({
-            "kind": kind, "statement": id, "subject": subject,
-            "feed": feed.to_string(), "sequence": sequence,
-        }),
-        JournalEvent::Inert {
-            code,
-            id,
-            feed,
-            sequence,
-            ..
-        } => json!({
-            "code": code, "statement": id, "feed": feed.to_string(), "sequence": sequence,
-        }),
         JournalEvent::Announced(decided) | JournalEvent::Effective(decided) => {
             decided_json(decided, 0)
         }
         JournalEvent::Revised { decided, corrects } => decided_json(decided, *corrects),
-        JournalEvent::Tripped { feed, sequence }
-        | JournalEvent::Equivocation { feed, sequence }
-        | JournalEvent::BranchTaken { feed, sequence } => {
-            json!({ "feed": feed.to_string(), "sequence": sequence })
-        }
-        JournalEvent::Void { feed, from } => json!({ "feed": feed.to_string(), "from": from }),
-        JournalEvent::CharterChanged { version, id, from } => {
-            json!({ "version": version, "hash": id, "before": from })
-        }
-        JournalEvent::CharterForked { version, ids } => {
-            json!({ "version": version, "rivals": ids })
-        }
-        JournalEvent::Erased { id, feed, sequence } => json!({
-            "statement": id, "feed": feed.to_string(), "sequence": sequence,
-        }),
-        JournalEvent::Local(local) => local_detail(local),
-        JournalEvent::SigningForced {
-            reason,
-            given_up: None,
-        }
-        | JournalEvent::LossAcknowledged { reason } => json!({ "reason": reason }),
         JournalEvent::SigningForced {
             reason,
             given_up: Some(given_up),
@@ -188,38 +146,7 @@ fn detail(event: &JournalEvent) -> Value {
                 "record": given_up.head.id, "shown_by": given_up.shown_by,
             },
         }),
-        JournalEvent::CommitsLost {
-            entries,
-            records,
-            committed_at,
-            ..
-        } => {
-            json!({ "entries": entries, "records": records, "committed_at": committed_at })
-        }
-        JournalEvent::BackupMade { backup, records } => {
-            json!({ "backup": backup, "records": records })
-        }
-        JournalEvent::Restored {
-            backup,
-            made_at,
-            erased,
-        } => {
-            json!({ "backup": backup, "made_at": made_at, "erased": erased })
-        }
-        JournalEvent::Late {
-            feed,
-            sequence,
-            time,
-        } => {
-            json!({ "feed": feed.to_string(), "sequence": sequence, "time": time })
-        }
-        JournalEvent::LateBurst {
-            feed,
-            sequence,
-            flags,
-        } => {
-            json!({ "feed": feed.to_string(), "sequence": sequence, "flags": flags })
-        }
+        _ => json!(event),
     }
 }
 
@@ -229,100 +156,4 @@ fn decided_json(decided: &DecidedMeasure, corrects: u64) -> Value {
         "from": decided.from, "to": decided.to, "at": decided.at, "because": decided.because,
         "frontier_digest": decided.frontier, "corrects": corrects, "arrivals": decided.arrivals,
     })
-}
-
-fn local_detail(event: &LocalEvent) -> Value {
-    match event {
-        LocalEvent::Applied {
-            subject,
-            from,
-            to,
-            at,
-            because,
-        } => json!({
-            "subject": subject, "from": from, "to": to, "at": at, "because": because.name(),
-        }),
-        LocalEvent::Simulated {
-            subject,
-            from,
-            to,
-            at,
-        } => json!({
-            "subject": subject, "from": from, "to": to, "at": at,
-        }),
-        LocalEvent::Acted {
-            subject,
-            measure,
-            until,
-            audit,
-            ..
-        } => json!({
-            "subject": subject, "measure": measure, "until": until, "audit": audit,
-        }),
-        LocalEvent::Expired {
-            kind,
-            subject,
-            measure,
-            at,
-        } => json!({
-            "kind": kind.name(), "subject": subject, "measure": measure, "at": at,
-        }),
-        LocalEvent::Proposed {
-            subject,
-            measure,
-            at,
-        } => json!({
-            "subject": subject, "measure": measure, "since": at,
-        }),
-        LocalEvent::DisputeOpened {
-            subject,
-            issuer,
-            reason,
-            flag,
-            at,
-            deadline,
-        } => json!({
-            "subject": subject, "issuer": issuer, "reason": reason, "since": at,
-            "deadline": deadline, "flag": flag,
-        }),
-        LocalEvent::DisputeClosed {
-            subject,
-            issuer,
-            reason,
-            flag,
-            at,
-            end,
-        } => json!({
-            "subject": subject, "issuer": issuer, "reason": reason, "at": at, "end": end.name(),
-            "flag": flag,
-        }),
-        LocalEvent::SimulatedFlag { id, subject } => json!({
-            "statement": id, "subject": subject,
-        }),
-        LocalEvent::Customer {
-            subject,
-            reference,
-            measure,
-            at,
-            ..
-        } => json!({
-            "subject": subject, "customer": reference, "measure": measure, "at": at,
-        }),
-        LocalEvent::CustomerApplied {
-            subject,
-            reference,
-            from,
-            to,
-            at,
-        } => json!({
-            "subject": subject, "customer": reference, "from": from, "to": to, "at": at,
-        }),
-        LocalEvent::Braked {
-            subject,
-            measure,
-            at,
-        } => json!({
-            "subject": subject, "measure": measure, "at": at,
-        }),
-    }
 }

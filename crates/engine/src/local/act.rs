@@ -1,6 +1,7 @@
 //! Acts of people on a subject at their own node.
 
 use interlock_record::{Measure, SubjectTag, Time};
+use serde::Serialize;
 
 use super::{IdentifierTags, MAX_PENDING_APPROVALS};
 use crate::ledger::rows::{ActRow, LocalRow};
@@ -60,7 +61,8 @@ impl From<SubjectTag> for ActTarget {
 }
 
 /// A kind of act that stays in force.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum ActKind {
     /// [`ManualAction::Exempt`].
     Exemption,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Measure, Time};
 use interlock_rules::policy::{Confirm, Schedule};
+use serde::Serialize;
 
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow, TransitionRow, measure};
 
@@ -37,7 +38,8 @@ pub struct Applied {
 }
 
 /// Why a measure is the one that is applied.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum AppliedReason {
     /// It was decided, and needs no confirmation.
     Decided,

@@ -4,6 +4,7 @@ mod rows;
 
 use interlock_record::{Digest, FeedId, Measure, StatementId, SubjectTag, Time};
 use interlock_types::claims::MissingHead;
+use serde::Serialize;
 
 use crate::replica::step::interface::{Ending, WrongfulMeasure};
 use crate::replica::step::journal::LogPlace;
@@ -11,14 +12,17 @@ use crate::replica::step::journal::local_event::LocalEvent;
 
 pub(crate) use rows::{BATCH, INERT, STATEMENT, kind_of};
 
-/// An event.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// An event. It serialises as the `detail` of `WatchJournal`, which builds that of the skipped
+/// variants itself.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
 pub enum JournalEvent {
     /// A statement was accepted.
     Statement {
         /// What kind: a stable name such as `flag`.
         kind: &'static str,
         /// The statement.
+        #[serde(rename = "statement")]
         id: StatementId,
         /// The subject, where it names one or its target is known.
         subject: Option<SubjectTag>,
@@ -27,6 +31,7 @@ pub enum JournalEvent {
         /// Its record's sequence number.
         sequence: u64,
         /// Where it is in this node's log.
+        #[serde(skip)]
         place: LogPlace,
     },
     /// A statement was accepted, but is inert.
@@ -34,19 +39,24 @@ pub enum JournalEvent {
         /// Why: a stable name.
         code: String,
         /// The statement.
+        #[serde(rename = "statement")]
         id: StatementId,
         /// Its issuer's feed.
         feed: FeedId,
         /// Its record's sequence number.
         sequence: u64,
         /// Where it is in this node's log.
+        #[serde(skip)]
         place: LogPlace,
     },
     /// A measure was announced.
+    #[serde(skip)]
     Announced(DecidedMeasure),
     /// A measure came into force.
+    #[serde(skip)]
     Effective(DecidedMeasure),
     /// Earlier entries about the past are no longer right.
+    #[serde(skip)]
     Revised {
         /// The decision that holds now.
         decided: DecidedMeasure,
@@ -86,8 +96,10 @@ pub enum JournalEvent {
         /// The version.
         version: u32,
         /// Its hash.
+        #[serde(rename = "hash")]
         id: Digest,
         /// The version that was in force before.
+        #[serde(rename = "before")]
         from: u32,
     },
     /// A charter version has rival versions: none of them is in force.
@@ -95,11 +107,13 @@ pub enum JournalEvent {
         /// The version.
         version: u32,
         /// The rivals' hashes.
+        #[serde(rename = "rivals")]
         ids: Vec<Digest>,
     },
     /// A statement's content was destroyed.
     Erased {
         /// The statement.
+        #[serde(rename = "statement")]
         id: StatementId,
         /// Its issuer's feed.
         feed: FeedId,
@@ -114,6 +128,7 @@ pub enum JournalEvent {
         reason: String,
         /// The latest record that its key has signed and that it does without; none: it has all
         /// that it knows of.
+        #[serde(skip)]
         given_up: Option<MissingHead>,
     },
     /// A backup was made.
@@ -139,6 +154,7 @@ pub enum JournalEvent {
         /// How many records the log has lost, as far as known.
         records: u64,
         /// When the affected period begins, if that is known.
+        #[serde(skip)]
         since: Option<Time>,
         /// When the last of the commits was made, if that is known.
         committed_at: Option<Time>,

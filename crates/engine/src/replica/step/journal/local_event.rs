@@ -4,6 +4,7 @@
 use std::ops::RangeInclusive;
 
 use interlock_record::{Measure, MemberId, Reason, StatementId, SubjectTag, Time};
+use serde::Serialize;
 
 use crate::ledger::rows::{JournalRow, measure};
 use crate::local::{ActKind, AppliedReason, ManualAction};
@@ -23,8 +24,9 @@ const BRAKED: u32 = 39;
 /// The `reason` of a `CUSTOMER` row that is a change of measure. Any other is a registration.
 const MEASURE_CHANGED: u32 = 1;
 
-/// An event of this node alone.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// An event of this node alone. It serialises as the `detail` of `WatchJournal`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
 pub enum LocalEvent {
     /// What this member applies to a subject has changed.
     Applied {
@@ -53,6 +55,7 @@ pub enum LocalEvent {
     /// A person acted on a subject.
     Acted {
         /// The act: a stable name.
+        #[serde(skip)]
         act: &'static str,
         /// The subject.
         subject: SubjectTag,
@@ -81,6 +84,7 @@ pub enum LocalEvent {
         /// The measure.
         measure: Measure,
         /// Since when it is announced.
+        #[serde(rename = "since")]
         at: Time,
     },
     /// A dispute was opened, and its deadline runs.
@@ -94,6 +98,7 @@ pub enum LocalEvent {
         /// The latest flag of the disputed case; `None` if the stored entry lacks it.
         flag: Option<StatementId>,
         /// Since when.
+        #[serde(rename = "since")]
         at: Time,
         /// When the flags lapse unless it is answered before.
         deadline: Time,
@@ -116,6 +121,7 @@ pub enum LocalEvent {
     /// A simulated flag was raised: it is not signed and stays at this node.
     SimulatedFlag {
         /// Its id, by which it can be withdrawn at this node.
+        #[serde(rename = "statement")]
         id: StatementId,
         /// The subject.
         subject: SubjectTag,
@@ -125,10 +131,12 @@ pub enum LocalEvent {
         /// The subject.
         subject: SubjectTag,
         /// The platform's own reference of the customer.
+        #[serde(rename = "customer")]
         reference: String,
         /// What is applied to the subject.
         measure: Measure,
         /// Whether he is a customer now.
+        #[serde(skip)]
         is_added: bool,
         /// When.
         at: Time,
@@ -138,6 +146,7 @@ pub enum LocalEvent {
         /// The deciding tag.
         subject: SubjectTag,
         /// The customer's reference.
+        #[serde(rename = "customer")]
         reference: String,
         /// The measure before.
         from: Measure,
@@ -158,7 +167,8 @@ pub enum LocalEvent {
 }
 
 /// How a dispute ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum DisputeEnd {
     /// Its issuer answered.
     Answered,

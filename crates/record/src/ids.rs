@@ -4,6 +4,8 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::str::FromStr;
 
+use sha2::{Digest as _, Sha256};
+
 use crate::time::serde_as_text;
 
 /// A text that is not a valid id.
@@ -16,26 +18,35 @@ pub struct BadId {
     pub got: String,
 }
 
-macro_rules! hash_id {
+/// Declares a fixed number of bytes, 32 by default, that are written in hexadecimal.
+macro_rules! hex_bytes {
     ($(#[$doc:meta])* $name:ident) => {
+        hex_bytes! { $(#[$doc])* $name, 32, "64 hexadecimal digits" }
+    };
+    ($(#[$doc:meta])* $name:ident, $bytes:literal, $expected:literal) => {
         $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub struct $name(pub [u8; 32]);
+        pub struct $name(pub [u8; $bytes]);
 
         impl $name {
-            /// The id in a slice of exactly 32 bytes.
+            /// The value in a slice of exactly its length.
             pub fn from_slice(bytes: &[u8]) -> Option<Self> {
                 bytes.try_into().ok().map(Self)
             }
 
-            /// The id's 32 bytes.
-            pub const fn as_bytes(&self) -> &[u8; 32] {
+            /// Its bytes.
+            pub const fn as_bytes(&self) -> &[u8; $bytes] {
                 &self.0
+            }
+
+            /// Its bytes, as messages and rows hold them.
+            pub fn to_vec(self) -> Vec<u8> {
+                self.0.to_vec()
             }
         }
 
         impl fmt::Display for $name {
-            /// 64 small hexadecimal digits; a precision (`{:.12}`) cuts them.
+            /// Small hexadecimal digits; a precision (`{:.12}`) cuts them.
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.pad(&hex(&self.0))
             }
@@ -52,7 +63,7 @@ macro_rules! hash_id {
 
             fn from_str(text: &str) -> Result<Self, BadId> {
                 unhex(text).and_then(|bytes| Self::from_slice(&bytes)).ok_or_else(|| BadId {
-                    expected: "64 hexadecimal digits",
+                    expected: $expected,
                     got: text.to_owned(),
                 })
             }
@@ -62,15 +73,15 @@ macro_rules! hash_id {
     };
 }
 
-hash_id! {
+hex_bytes! {
     /// The consortium: the hash of its first charter.
     ConsortiumId
 }
-hash_id! {
+hex_bytes! {
     /// A record: hash of its header (the signature is no part of it).
     RecordId
 }
-hash_id! {
+hex_bytes! {
     /// A statement: hash of its record's id and its index.
     StatementId
 }
@@ -91,13 +102,25 @@ impl StatementId {
     }
 }
 
-hash_id! {
+hex_bytes! {
     /// A borrower, always as a tag (see [`crate::subject`]).
     SubjectTag
 }
-hash_id! {
+hex_bytes! {
     /// A Merkle tree hash or another SHA-256 digest.
     Digest
+}
+hex_bytes! {
+    /// A signature, not yet looked at: 64 bytes.
+    Signature, 64, "128 hexadecimal digits"
+}
+
+impl Digest {
+    /// The SHA-256 of the parts, concatenated.
+    pub fn of(parts: &[&[u8]]) -> Self {
+        let hash = parts.iter().fold(Sha256::new(), Sha256::chain_update);
+        Self(hash.finalize().into())
+    }
 }
 
 /// Small hexadecimal digits of `bytes`.

@@ -49,8 +49,8 @@ pub use identifier::{
     normalise_in,
 };
 pub use ids::{
-    BadId, ConsortiumId, Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId,
-    SubjectTag, hex, unhex,
+    BadId, ConsortiumId, Digest, FeedId, FeedNumber, MemberId, Position, RecordId, Signature,
+    StatementId, SubjectTag, hex, unhex,
 };
 pub use limits::*;
 pub use merkle::{
@@ -58,7 +58,7 @@ pub use merkle::{
 };
 pub use record::{Entry, RecordError, SignedRecord, peek_header, record_id, statement_id};
 pub use seal::{NotSigned, SealContext, SealError, UnsignedRecord, seal};
-pub use sign::{BadKey, BadSignature, Domain, PublicKey, Signature, SigningKey};
+pub use sign::{BadKey, BadSignature, Domain, PublicKey, SigningKey};
 pub use signed_header::{SignedHeader, VerifiedHeader};
 pub use signer::{PendingRequest, Signer, SigningFailed, sign_checked};
 pub use statement::{

@@ -7,7 +7,7 @@ use crate::Digest;
 
 /// The hash of a leaf: SHA-256(0x00 || data).
 pub fn leaf_hash(data: &[u8]) -> Digest {
-    leaf_hash_of_parts(&[data])
+    Digest::of(&[&[0x00], data])
 }
 
 /// The hash of a leaf whose data comes in pieces.
@@ -22,16 +22,12 @@ pub(crate) fn leaf_hash_of_parts(parts: &[&[u8]]) -> Digest {
 
 /// The hash of an inner node: SHA-256(0x01 || left || right).
 fn node_hash(left: Digest, right: Digest) -> Digest {
-    let mut hash = Sha256::new();
-    hash.update([0x01]);
-    hash.update(left.0);
-    hash.update(right.0);
-    Digest(hash.finalize().into())
+    Digest::of(&[&[0x01], &left.0, &right.0])
 }
 
 /// The root of the empty tree: SHA-256 of nothing.
 fn empty_root() -> Digest {
-    Digest(Sha256::digest([]).into())
+    Digest::of(&[])
 }
 
 /// Where a tree of `size` >= 2 leaves splits: the largest power of two smaller than `size`.

@@ -4,7 +4,6 @@ use prost::Message as _;
 use prost::encoding::{
     DecodeContext, WireType, decode_key, encode_key, encode_varint, encoded_len_varint, skip_field,
 };
-use sha2::{Digest as _, Sha256};
 
 use crate::limits::{
     MAX_BODY_BYTES, MAX_HEADER_BYTES, MAX_RECORD_BYTES, MAX_STATEMENTS, SALT_BYTES,
@@ -298,20 +297,20 @@ pub fn peek_header(record: &SignedRecord) -> Result<Header, RecordError> {
 /// The id of a record, from its header's bytes:
 /// SHA-256("interlock/record-id/v1" || 0x00 || header).
 pub fn record_id(header_bytes: &[u8]) -> RecordId {
-    let mut hash = Sha256::new();
-    hash.update(b"interlock/record-id/v1\0");
-    hash.update(header_bytes);
-    RecordId(hash.finalize().into())
+    RecordId(Digest::of(&[b"interlock/record-id/v1\0", header_bytes]).0)
 }
 
 /// The id of a statement, from its record's id and its index, from 0:
 /// SHA-256("interlock/statement-id/v1" || 0x00 || record id || index as 4 bytes big-endian).
 pub fn statement_id(record: &RecordId, index: u32) -> StatementId {
-    let mut hash = Sha256::new();
-    hash.update(b"interlock/statement-id/v1\0");
-    hash.update(record.0);
-    hash.update(index.to_be_bytes());
-    StatementId(hash.finalize().into())
+    StatementId(
+        Digest::of(&[
+            b"interlock/statement-id/v1\0",
+            &record.0,
+            &index.to_be_bytes(),
+        ])
+        .0,
+    )
 }
 
 #[cfg(test)]

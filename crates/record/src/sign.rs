@@ -14,7 +14,7 @@ use std::sync::{Mutex, PoisonError};
 use ed25519_dalek::{Signer as _, VerifyingKey};
 use zeroize::{Zeroize as _, Zeroizing};
 
-use crate::ids::{BadId, hex, unhex};
+use crate::ids::{Signature, hex, unhex};
 use crate::time::serde_as_text;
 
 /// Keys that have passed validation. That costs as much as verifying a signature, and every charter
@@ -244,50 +244,6 @@ impl FromStr for PublicKey {
 }
 
 serde_as_text!(PublicKey);
-
-/// A signature, not yet looked at: 64 bytes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Signature(pub [u8; 64]);
-
-impl Signature {
-    /// The signature in a slice of exactly 64 bytes.
-    pub fn from_slice(bytes: &[u8]) -> Option<Self> {
-        bytes.try_into().ok().map(Self)
-    }
-
-    /// The signature's 64 bytes.
-    pub const fn as_bytes(&self) -> &[u8; 64] {
-        &self.0
-    }
-}
-
-impl fmt::Display for Signature {
-    /// 128 small hexadecimal digits; a precision (`{:.12}`) cuts them.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&hex(&self.0))
-    }
-}
-
-impl fmt::Debug for Signature {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Signature({self})")
-    }
-}
-
-impl FromStr for Signature {
-    type Err = BadId;
-
-    fn from_str(text: &str) -> Result<Self, BadId> {
-        unhex(text)
-            .and_then(|bytes| Self::from_slice(&bytes))
-            .ok_or_else(|| BadId {
-                expected: "128 hexadecimal digits",
-                got: text.to_owned(),
-            })
-    }
-}
-
-serde_as_text!(Signature);
 
 #[cfg(test)]
 mod tests;

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use sha2::{Digest as _, Sha256};
+use sha2::Sha256;
 use zeroize::ZeroizeOnDrop;
 
 use crate::{Digest, Normalised, SubjectTag};
@@ -57,10 +57,7 @@ impl Pepper {
     /// "interlock/pepper-check/v1" || 0x00 || pepper. It does not reveal the pepper, which is 32
     /// random bytes.
     pub fn check(&self) -> Digest {
-        let mut hash = Sha256::new();
-        hash.update(b"interlock/pepper-check/v1\0");
-        hash.update(self.secret);
-        Digest(hash.finalize().into())
+        Digest::of(&[b"interlock/pepper-check/v1\0", &self.secret])
     }
 }
 

@@ -21,7 +21,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{
     Digest, Domain, FeedId, FeedNumber, MemberId, PublicKey, RecordId, Span, Time,
 };
-use sha2::{Digest as _, Sha256};
 
 use crate::text::FileError;
 pub use chain::{Charters, ConflictingCharters, MAX_RIVALS};
@@ -363,11 +362,7 @@ impl Charter {
 /// The hash of a charter's document. It is needed for every record that is signed, so a charter
 /// stores it.
 fn id_of(text: &str) -> Digest {
-    let mut hash = Sha256::new();
-    hash.update(Domain::Charter.bytes());
-    hash.update([0]);
-    hash.update(text.as_bytes());
-    Digest(hash.finalize().into())
+    Digest::of(&[Domain::Charter.bytes(), &[0], text.as_bytes()])
 }
 
 #[cfg(test)]

@@ -2,7 +2,6 @@
 
 use interlock_record::{Digest, Measure, SubjectTag, Time, unhex};
 use prost::Message;
-use sha2::{Digest as _, Sha256};
 
 use crate::effects::{EffectRow, ImportFile};
 use crate::loss::LossRow;
@@ -182,10 +181,7 @@ impl AuditHead {
 
 /// The hash of an encoded entry.
 pub fn hash_of(entry: &[u8]) -> Digest {
-    let mut hash = Sha256::new();
-    hash.update(DOMAIN);
-    hash.update(entry);
-    Digest(hash.finalize().into())
+    Digest::of(&[DOMAIN, entry])
 }
 
 /// Why a log is not intact.

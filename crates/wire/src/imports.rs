@@ -1,6 +1,7 @@
 //! Binds an import to its items with a Merkle tree. The node keeps only the root, so an approval can
 //! admit exactly one file's items although they arrive later, in any order and in batches of any size.
 
+use interlock_record::Digest;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
@@ -153,12 +154,7 @@ fn hash_each(label: &str, encodings: impl Iterator<Item = Vec<u8>>) -> Vec<Hash>
 }
 
 fn parent(one: &Hash, other: &Hash) -> Hash {
-    Sha256::new()
-        .chain_update([1])
-        .chain_update(one.min(other))
-        .chain_update(one.max(other))
-        .finalize()
-        .into()
+    Digest::of(&[&[1], one.min(other), one.max(other)]).0
 }
 
 #[cfg(test)]

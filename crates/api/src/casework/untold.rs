@@ -7,11 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
 use interlock_engine::replica::subject_evidence;
 use interlock_node::access::Caller;
-use interlock_record::{Outcome, Span, SubjectTag, Time, hex};
+use interlock_record::{Digest, Outcome, Span, SubjectTag, Time, hex};
 use interlock_rules::timeline::Disputes;
 use interlock_wire::v1;
 use interlock_wire::v1::Role;
-use sha2::{Digest as _, Sha256};
 use tonic::Status;
 
 use super::follower::{Progress, Summary, WINDOW, next_audit_entries};
@@ -258,11 +257,8 @@ fn approval(
 
 /// A mark is matched to its result by the description, so rewording one lists told results again.
 fn id(subject: SubjectTag, description: &str) -> u64 {
-    let digest = Sha256::new()
-        .chain_update(subject.0)
-        .chain_update(description)
-        .finalize();
-    u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes"))
+    let digest = Digest::of(&[&subject.0, description.as_bytes()]);
+    u64::from_be_bytes(*digest.0.first_chunk().expect("a digest has 32 bytes"))
 }
 
 impl CaseworkService {

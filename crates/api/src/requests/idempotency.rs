@@ -5,7 +5,6 @@ use interlock_node::custody::peppers::Peppers;
 use interlock_record::{Digest, hex};
 use interlock_wire::Violations;
 use prost::Message;
-use sha2::{Digest as _, Sha256};
 
 /// The longest idempotency key, in bytes.
 const MAX_KEY_BYTES: usize = 128;
@@ -36,12 +35,7 @@ pub(super) fn digest(method: &str, request: &impl Message) -> Digest {
 }
 
 pub(crate) fn digest_of_bytes(method: &str, encoded: &[u8]) -> Digest {
-    let mut hash = Sha256::new();
-    hash.update(b"interlock/request/v1\0");
-    hash.update(method.as_bytes());
-    hash.update([0]);
-    hash.update(encoded);
-    Digest(hash.finalize().into())
+    Digest::of(&[b"interlock/request/v1\0", method.as_bytes(), &[0], encoded])
 }
 
 /// Checks a key's length. A request that names someone uses `Resolver::check_key`.

@@ -5,7 +5,6 @@ use interlock_record::{
 };
 use interlock_rules::charter::{DAY_MICROS, day_of};
 use prost::encoding::{decode_varint, encode_varint};
-use sha2::{Digest as _, Sha256};
 
 /// The length of a store's random id.
 pub const STORE_ID_BYTES: usize = 8;
@@ -220,17 +219,14 @@ pub const CUSTOMER_CHANGES: &[u8] = b"customer-changes/";
 
 /// A loan, by a digest of its number.
 pub fn loan_key(loan: &str) -> Vec<u8> {
-    let digest = Sha256::new()
-        .chain_update(b"interlock/loan/v1\0")
-        .chain_update(loan)
-        .finalize();
-    [LOANS, &digest[..]].concat()
+    let digest = Digest::of(&[b"interlock/loan/v1\0", loan.as_bytes()]);
+    [LOANS, &digest.0[..]].concat()
 }
 
 /// The key of a marker, which is a small row about one borrower's loan. It is a hash, so the marker
 /// is found only with both the tag and the loan number.
 pub(crate) fn marker_key(domain: &str, number: &str, tag: SubjectTag) -> Vec<u8> {
-    Sha256::digest([domain.as_bytes(), &tag.0, number.as_bytes()].concat()).to_vec()
+    Digest::of(&[domain.as_bytes(), &tag.0, number.as_bytes()]).to_vec()
 }
 
 /// What the keys of recalls that are being carried out begin with. In the column `revisits` they sort

@@ -10,7 +10,6 @@ use interlock_engine::replica::{CountedLoan, FeedActivity};
 use interlock_record::{Activity, ActivityKind, Digest, MemberId, StatementId, SubjectTag};
 use interlock_wire::counter::{Draft, Entry, Identifier, MAX_IDENTIFIERS, MAX_IDS, Person, Undo};
 use interlock_wire::v1;
-use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
 const NONCE_BYTES: usize = 24;
@@ -243,15 +242,12 @@ impl std::fmt::Debug for CounterKey {
 
 /// The counter's name for an import. Import ids are used again after a restore.
 pub fn sender_of(import: &ImportRow) -> u64 {
-    let hash = Sha256::new()
-        .chain_update(&import.file.items_digest)
-        .chain_update(import.id.to_be_bytes())
-        .chain_update(import.started_at.to_be_bytes());
-    hash.finalize()
-        .first_chunk()
-        .copied()
-        .map_or(0, u64::from_be_bytes)
-        | 1
+    let hash = Digest::of(&[
+        &import.file.items_digest,
+        &import.id.to_be_bytes(),
+        &import.started_at.to_be_bytes(),
+    ]);
+    hash.0.first_chunk().copied().map_or(0, u64::from_be_bytes) | 1
 }
 
 /// The request that undoes an import at the counter.

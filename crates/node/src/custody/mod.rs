@@ -22,8 +22,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
 use interlock_files::sync_parent;
-use interlock_record::hex;
-use sha2::{Digest as _, Sha256};
+use interlock_record::{Digest, hex};
 
 pub use interlock_files::SecretAccess;
 pub use signer_monitor::monitor_signer;
@@ -59,11 +58,7 @@ fn open_private(path: &Path) -> io::Result<File> {
 
 /// The checksum of a file's content. Each kind of file has a domain of its own.
 fn checksum(domain: &[u8], content: &[u8]) -> [u8; 32] {
-    Sha256::new()
-        .chain_update(domain)
-        .chain_update(content)
-        .finalize()
-        .into()
+    Digest::of(&[domain, content]).0
 }
 
 /// These lines, and a last one with their checksum.

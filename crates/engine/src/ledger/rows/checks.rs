@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{Measure, StatementId, SubjectTag, Time};
-use sha2::{Digest as _, Sha256};
+use interlock_record::{Digest, Measure, StatementId, SubjectTag, Time};
 
 use super::measure;
 use crate::ledger::{CHECKS, Column, Ledger, LedgerError, decode_all, end_of_prefix, rows_under};
@@ -146,7 +145,7 @@ impl CheckSummary {
 impl CheckRow {
     /// What stands for the id of an application that could not be recorded.
     pub fn unrecorded_id(case_ref: &str) -> StatementId {
-        StatementId(Sha256::digest(case_ref).into())
+        StatementId(Digest::of(&[case_ref.as_bytes()]).0)
     }
 
     /// What stands for the application in a drawdown check. It includes the time, so that each check expires by
@@ -159,7 +158,7 @@ impl CheckRow {
 
     /// What stands for a borrower's loan when its drawdown checks are deleted.
     pub fn loan_id(tag: &[u8], number: &str) -> StatementId {
-        StatementId(Sha256::digest([tag, number.as_bytes()].concat()).into())
+        StatementId(Digest::of(&[tag, number.as_bytes()]).0)
     }
 
     /// Whether it checked a drawdown. `case_ref` is then the number of an earlier loan.

@@ -3,11 +3,10 @@
 use std::cell::LazyCell;
 
 use interlock_record::{
-    Activity, ActivityKind, MemberId, Outcome, Statement, StatementId, SubjectTag, WithdrawCause,
-    hex,
+    Activity, ActivityKind, Digest, MemberId, Outcome, Statement, StatementId, SubjectTag,
+    WithdrawCause, hex,
 };
 use interlock_rules::evidence::retracts;
-use sha2::{Digest as _, Sha256};
 
 use crate::ledger::LedgerError;
 use crate::replica::evidence::index::SubjectEvidence;
@@ -20,13 +19,14 @@ const CASE_BYTES: usize = 16;
 
 /// What others get in the place of the case number of an application or a loan.
 pub fn activity_case(member: MemberId, subject: SubjectTag, case: &str) -> String {
-    let mut hash = Sha256::new();
-    hash.update(b"interlock/activity-case/v1\0");
-    hash.update(member.as_str());
-    hash.update([0]);
-    hash.update(subject.0);
-    hash.update(case);
-    hex(&hash.finalize()[..CASE_BYTES])
+    let hash = Digest::of(&[
+        b"interlock/activity-case/v1\0",
+        member.as_str().as_bytes(),
+        &[0],
+        &subject.0,
+        case.as_bytes(),
+    ]);
+    hex(&hash.0[..CASE_BYTES])
 }
 
 /// An application or a loan of a member.

@@ -7,8 +7,9 @@
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
 use chacha20poly1305::{ChaCha20Poly1305, Nonce};
-use interlock_record::{Cure, Flag, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag};
-use sha2::{Digest as _, Sha256};
+use interlock_record::{
+    Cure, Digest, Flag, NEWEST_RULES, SALT_BYTES, Statement, StatementId, SubjectTag,
+};
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
 use crate::ledger::{Ledger, LedgerError, evidence_of};
@@ -225,10 +226,7 @@ fn notice_key(salt: &[u8; SALT_BYTES]) -> [u8; 32] {
 }
 
 pub(super) fn hash_of(domain: &[u8], salt: &[u8; SALT_BYTES]) -> [u8; 32] {
-    Sha256::new_with_prefix(domain)
-        .chain_update(salt)
-        .finalize()
-        .into()
+    Digest::of(&[domain, salt]).0
 }
 
 /// A salt only ever seals one case number, so the nonce is constant.

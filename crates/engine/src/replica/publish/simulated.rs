@@ -1,8 +1,7 @@
 //! Simulated flags: this node keeps them for itself and never signs them.
 
-use interlock_record::{Position, Reason, Statement, StatementId, SubjectTag};
+use interlock_record::{Digest, Position, Reason, Statement, StatementId, SubjectTag};
 use interlock_rules::evidence::PositionedStatement;
-use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{LocalRow, StatementRow};
 use crate::ledger::{Column, Ledger, LedgerError};
@@ -255,9 +254,5 @@ fn withdrawn_flag(
 
 /// The id of a simulated statement, which is in no record.
 fn simulated_id(salt: &[u8], bytes: &[u8]) -> StatementId {
-    let mut hash = Sha256::new();
-    hash.update(b"interlock/simulated-statement/v1\0");
-    hash.update(salt);
-    hash.update(bytes);
-    StatementId(hash.finalize().into())
+    StatementId(Digest::of(&[b"interlock/simulated-statement/v1\0", salt, bytes]).0)
 }

@@ -2,8 +2,7 @@
 
 use std::cell::RefCell;
 
-use interlock_record::{Flag, MemberId, SubjectTag, hex};
-use sha2::{Digest as _, Sha256};
+use interlock_record::{Digest, Flag, MemberId, SubjectTag};
 
 /// How digests of case numbers begin.
 const DIGEST: &str = "sha256:";
@@ -24,13 +23,14 @@ pub(crate) fn history_digest(member: MemberId, subject: SubjectTag, loan: &str) 
 }
 
 fn digest_in(domain: &[u8], member: MemberId, subject: SubjectTag, case: &str) -> String {
-    let mut hash = Sha256::new();
-    hash.update(domain);
-    hash.update(member.as_str());
-    hash.update([0]);
-    hash.update(subject.0);
-    hash.update(case);
-    format!("{DIGEST}{}", hex(&hash.finalize()))
+    let hash = Digest::of(&[
+        domain,
+        member.as_str().as_bytes(),
+        &[0],
+        &subject.0,
+        case.as_bytes(),
+    ]);
+    format!("{DIGEST}{hash}")
 }
 
 /// Whether a flag that was signed has this case number, in clear text or as a digest.

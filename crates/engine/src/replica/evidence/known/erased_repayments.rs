@@ -3,9 +3,10 @@
 //! Otherwise a stale batch would flag the case again. The row is found only with both the borrower's
 //! tag and the case number, and is trimmed like the idempotency keys among which it is stored.
 
-use interlock_record::{CureKind, MemberId, Reason, Statement, StatementId, SubjectTag, Time};
+use interlock_record::{
+    CureKind, Digest, MemberId, Reason, Statement, StatementId, SubjectTag, Time,
+};
 use interlock_rules::charter::Charters;
-use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::RequestRow;
 use crate::ledger::{LedgerError, row};
@@ -84,9 +85,5 @@ fn key(member: MemberId, subject: SubjectTag, case: &str) -> Vec<u8> {
     } else {
         case_digest(member, subject, case)
     };
-    Sha256::new()
-        .chain_update(b"interlock/repaid/v1\0")
-        .chain_update(digest)
-        .finalize()
-        .to_vec()
+    Digest::of(&[b"interlock/repaid/v1\0", digest.as_bytes()]).to_vec()
 }

@@ -5,7 +5,6 @@ use interlock_record::{
     SubjectTag, Time,
 };
 use interlock_types::not_signing::NotSigning;
-use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{DraftSource, RequestRow};
 use crate::local::IdentifierTags;
@@ -94,11 +93,9 @@ impl Seed {
     /// If `N` is larger.
     pub fn bytes<const N: usize>(&mut self) -> [u8; N] {
         self.used += 1;
-        let hash = Sha256::new()
-            .chain_update(self.secret)
-            .chain_update(self.used.to_be_bytes());
+        let hash = Digest::of(&[&self.secret, &self.used.to_be_bytes()]);
         *hash
-            .finalize()
+            .0
             .first_chunk()
             .expect("at most 32 bytes are requested")
     }

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use flate2::read::MultiGzDecoder;
 use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
-use interlock_record::Country;
+use interlock_record::{Country, saturating_u32};
 use interlock_rules::limits::MAX_POLICY_BYTES;
 use interlock_rules::text::{FileError, check_toml_limits};
 use interlock_tables::{MAX_BYTES, decode};
@@ -140,7 +140,7 @@ fn decode_text(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
     Ok(decode(bytes, Country::default()).map_err(|error| {
         FileError::new(
             &path.display().to_string(),
-            u32::try_from(error.line).unwrap_or(u32::MAX),
+            saturating_u32(error.line),
             error.to_string(),
         )
     })?)

@@ -1,5 +1,6 @@
 //! Reads a long list page by page.
 
+use interlock_record::saturating_u32;
 use interlock_wire::v1;
 
 use crate::{Client, Error, Rpc};
@@ -63,7 +64,7 @@ impl Client {
         };
         let mut page = self.call(request).await?;
         while let Some(mut next) = request.after(&page) {
-            let count = u32::try_from(Q::count(&page)).unwrap_or(u32::MAX);
+            let count = saturating_u32(Q::count(&page));
             if count >= wanted {
                 break;
             }

@@ -1,7 +1,7 @@
 //! Authenticates what members keep for the counter, so that they can return it but not forge it.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use interlock_record::{ConsortiumId, Domain, Signer};
+use interlock_record::{ConsortiumId, Domain, Signer, saturating_u32};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{CallResponse, EntryCopy, Mark, Put};
 use sha2::Sha256;
@@ -53,7 +53,7 @@ impl ProofKey {
         copies
             .entries
             .retain(|it| is_right(self.of_copy(member, it), &it.proof));
-        u32::try_from(sent - copies.entries.len()).unwrap_or(u32::MAX)
+        saturating_u32(sent - copies.entries.len())
     }
 
     /// Dates the marks with a wrong proof before any recovery, so that they start none.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use interlock_record::{MemberId, Span};
+use interlock_record::{MemberId, Span, saturating_i64};
 use interlock_rules::charter::Charters;
 use interlock_rules::policy::Policy;
 use interlock_wire::counter::{Changes, Entry, Recovery, SubjectRow, time};
@@ -278,8 +278,7 @@ impl Transaction {
 
     /// Charges an account, unless that would exceed its daily limit.
     pub(crate) fn charge(&mut self, account: &str, amount: usize, limit: u64) -> bool {
-        let [amount, limit] =
-            [amount as u64, limit].map(|it| i64::try_from(it).unwrap_or(i64::MAX));
+        let [amount, limit] = [amount as u64, limit].map(|it| saturating_i64(it));
         let fits = self.used(account) + amount <= limit;
         if fits {
             let charge = self.commit.charges.entry(account.to_owned()).or_default();

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use backon::ExponentialBackoff;
+use interlock_record::saturating_i64;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -112,7 +113,7 @@ impl<'a, D: Destination> Outbox<'a, D> {
         self.start_save();
         metrics
             .pending
-            .set(self.unacknowledged.len().try_into().unwrap_or(i64::MAX));
+            .set(saturating_i64(self.unacknowledged.len()));
         let has_room = self.unacknowledged.len() < MAX_PENDING;
         let next_retry = if self.has_slot() {
             self.retries.keys().next().map(|(at, _)| *at)

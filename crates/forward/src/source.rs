@@ -11,6 +11,7 @@ use backon::ExponentialBackoff;
 use interlock_client::v1::watch_decisions_response::Kind;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Error, Start, v1};
+use interlock_record::saturating_i64;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -220,7 +221,7 @@ impl<'a> Source<'a> {
         self.cursor = Some(cursor.clone());
         self.metrics
             .held
-            .set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
+            .set(saturating_i64(self.mirror.held().len()));
         // With the old cursor, a restart withholds the same changes. Also, a webhook's first checkpoint
         // lifts the measures of all customers that were not sent.
         if !self.mirror.needs_snapshot() {
@@ -251,7 +252,7 @@ impl<'a> Source<'a> {
         self.metrics.node_ready.set(health.readiness.ready.into());
         self.metrics
             .outdated
-            .set(health.outdated_customers.try_into().unwrap_or(i64::MAX));
+            .set(saturating_i64(health.outdated_customers));
         if self.health.as_ref() == Some(&health) {
             return;
         }

@@ -5,6 +5,7 @@ use prost::Message as _;
 use crate::limits::{HEADER_VERSION, MAX_HEADER_BYTES, MAX_STATEMENTS};
 use crate::{
     ConsortiumId, Digest, FeedId, FeedNumber, MemberId, RecordError, RecordId, Time, proto,
+    saturating_usize,
 };
 
 /// A decoded header. Hashes and signatures cover the bytes that it was decoded from, which are kept
@@ -122,8 +123,7 @@ impl Header {
     /// Checks every number against its range. Tag schemes that do not exist yet are in range: the
     /// charter's rules decide about such a record's statements, and the chain must go on.
     pub(crate) fn check(&self) -> Result<(), RecordError> {
-        let statements_in_range =
-            (1..=MAX_STATEMENTS).contains(&usize::try_from(self.statements).unwrap_or(usize::MAX));
+        let statements_in_range = (1..=MAX_STATEMENTS).contains(&saturating_usize(self.statements));
         for (holds, field) in [
             (self.feed.number.0 >= 1, "feed"),
             (self.sequence >= 1, "sequence"),

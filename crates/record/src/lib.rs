@@ -14,6 +14,7 @@
 
 pub mod characters;
 pub mod limits;
+mod saturating;
 pub mod time;
 
 pub mod ids;
@@ -57,6 +58,7 @@ pub use merkle::{
     CompactTree, inclusion_proof, inclusion_proofs, leaf_hash, root_of_leaves, verify_inclusion,
 };
 pub use record::{Entry, RecordError, SignedRecord, peek_header, record_id, statement_id};
+pub use saturating::{saturating_i64, saturating_u32, saturating_u64, saturating_usize};
 pub use seal::{NotSigned, SealContext, SealError, UnsignedRecord, seal};
 pub use sign::{BadKey, BadSignature, Domain, PublicKey, SigningKey};
 pub use signed_header::{SignedHeader, VerifiedHeader};

@@ -7,7 +7,7 @@ use crate::mutants::{Mutant, mutated};
 use crate::{
     ConsortiumId, Digest, Domain, Entry, Header, Inert, Position, PublicKey, RecordError, RecordId,
     Signature, SignedRecord, Statement, StatementId, peek_header, record_id, root_of_leaves,
-    statement_id,
+    saturating_usize, statement_id,
 };
 
 /// A record that its feed's key signed, with the body that was signed.
@@ -184,7 +184,7 @@ impl VerifiedRecord {
     /// Erases the statement at `index`: salt and bytes go, the leaf hash stays. Nothing happens
     /// where there is none or it is erased already.
     pub fn erase(&mut self, index: u32) {
-        let index = usize::try_from(index).unwrap_or(usize::MAX);
+        let index = saturating_usize(index);
         if let Some(entry) = self.signed.body.get_mut(index) {
             entry.erase();
         }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use interlock_record::saturating_u32;
 use interlock_rules::text::FileError;
 use itertools::Itertools as _;
 
@@ -112,7 +113,7 @@ pub struct TableError {
 impl TableError {
     /// Locates a cause.
     pub fn new(file: &str, line: u64, cause: Cause) -> Self {
-        let line = u32::try_from(line).unwrap_or(u32::MAX);
+        let line = saturating_u32(line);
         Self {
             file: file.to_owned(),
             line,

@@ -4,6 +4,7 @@ use std::io::{self, BufReader, Cursor, Read, Seek};
 
 use csv::StringRecord;
 use flate2::read::MultiGzDecoder;
+use interlock_record::saturating_u64;
 use zip::ZipArchive;
 
 use crate::cell::{clean, identifier_type, is_blank};
@@ -213,7 +214,7 @@ fn archive(bytes: &[u8], as_text: Format, options: &Options) -> Result<Content, 
     }
 
     let declared = zip.decompressed_size().unwrap_or_default();
-    check_unpacked(u64::try_from(declared).unwrap_or(u64::MAX), limits)?;
+    check_unpacked(saturating_u64(declared), limits)?;
     // The declared sizes may be wrong, so the content is measured before anything is held.
     let mut size = 0;
     let mut files = Vec::new();

@@ -1,6 +1,6 @@
 //! Scorecard attributes and counts of activity as messages.
 
-use interlock_record::{Severity, Span};
+use interlock_record::{Severity, Span, saturating_u32};
 use interlock_rules::timeline::{
     ActivityAccount, ActivityCounts, Attributes, LenderWindow, OverdueWindow,
 };
@@ -59,9 +59,9 @@ impl From<&ActivityAccount> for v1::ActivityAccount {
         Self {
             kind: v1::ActivityKind::from(rule.kind).into(),
             within: Some(duration(rule.within)),
-            lenders: count(rule.lenders),
+            lenders: saturating_u32(rule.lenders),
             measure: v1::Measure::from(rule.measure).into(),
-            counted: count(*lenders),
+            counted: saturating_u32(*lenders),
             until: until.map(timestamp),
         }
     }
@@ -76,15 +76,11 @@ impl From<ActivityCounts> for v1::ActivityCounts {
         }: ActivityCounts,
     ) -> Self {
         Self {
-            lenders: count(lenders),
+            lenders: saturating_u32(lenders),
             within: Some(duration(within)),
-            loans: count(loans),
+            loans: saturating_u32(loans),
         }
     }
-}
-
-fn count(count: u64) -> u32 {
-    u32::try_from(count).unwrap_or(u32::MAX)
 }
 
 fn duration(span: Span) -> prost_types::Duration {

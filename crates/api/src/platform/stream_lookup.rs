@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, ready};
 
 use interlock_node::access::{Caller, take_call};
+use interlock_record::saturating_u64;
 use interlock_wire::{retry_delay, v1};
 use tokio::task::{JoinSet, coop};
 use tokio_stream::Stream;
@@ -183,6 +184,6 @@ fn refused(status: &Status) -> v1::Refused {
             .get_details_error_info()
             .map_or_default(|info| info.reason),
         message: status.message().to_owned(),
-        retry_after_micros: u64::try_from(retry_after.as_micros()).unwrap_or(u64::MAX),
+        retry_after_micros: saturating_u64(retry_after.as_micros()),
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use interlock_node::sentences::AddCoded as _;
-use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in};
+use interlock_record::{Country, Measure, StatementId, Time, find_identifier_in, saturating_usize};
 use interlock_wire::{Violations, time};
 use prost_types::Timestamp;
 use tonic::Status;
@@ -142,5 +142,5 @@ pub(crate) fn page_limit(
     if limit > most {
         violations.add("limit", format!("expected 1 to {most}, got {limit}"));
     }
-    usize::try_from(limit).unwrap_or(usize::MAX)
+    saturating_usize(limit)
 }

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
 
-use interlock_record::Time;
+use interlock_record::{Time, saturating_u32};
 use interlock_wire::{timestamp, v1};
 
 use crate::rpc::PreviewLoans;
@@ -72,7 +72,7 @@ impl Client {
     /// This client with enough time for the last call of a complete list with this many loans.
     #[must_use]
     pub fn with_time_for_list(&self, loans: u64) -> Self {
-        let scan = LIST_TIMEOUT_PER_LOAN.saturating_mul(loans.try_into().unwrap_or(u32::MAX));
+        let scan = LIST_TIMEOUT_PER_LOAN.saturating_mul(saturating_u32(loans));
         self.with_timeout(self.timeout().max(MIN_LIST_TIMEOUT).saturating_add(scan))
     }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use interlock_record::hex;
+use interlock_record::{hex, saturating_u64};
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -86,7 +86,7 @@ impl ClusterNodeView {
 
 fn micros(duration: Option<prost_types::Duration>) -> u64 {
     let duration = duration.and_then(|duration| Duration::try_from(duration).ok());
-    u64::try_from(duration.unwrap_or_default().as_micros()).unwrap_or(u64::MAX)
+    saturating_u64(duration.unwrap_or_default().as_micros())
 }
 
 impl From<v1::ClusterStatus> for ClusterView {

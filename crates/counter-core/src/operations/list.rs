@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::MemberId;
+use interlock_record::{MemberId, saturating_u32};
 use interlock_rules::charter::NEWEST_CHARTER_RULES;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{
@@ -191,6 +191,6 @@ impl Transaction {
             .filter(|(_, (day, _))| self.day() - day < REPORTING_DAYS);
         let members = recent.filter_map(|(account, _)| account.parse::<MemberId>().ok());
         let groups: BTreeSet<_> = members.map(|it| policy.group_of(it)).collect();
-        u32::try_from(groups.len()).unwrap_or(u32::MAX)
+        saturating_u32(groups.len())
     }
 }

@@ -8,7 +8,7 @@ use interlock_counter_core::store::{
     ChangeRows, Commit, History, HistoryQuery, MAX_PAGE_BYTES, MAX_PAGE_ROWS, Marks, Query,
     Question, RECOVERY_KEY, Range, Settings, Snapshot, StampClock, mark,
 };
-use interlock_record::{Time, hex};
+use interlock_record::{Time, hex, saturating_i64};
 
 use super::StoreError;
 
@@ -212,10 +212,10 @@ impl Postgres {
             &column(subjects, |it| it),
             &column(ranges, Range::start),
             &column(ranges, Range::end),
-            &column(ranges, |it| bigint(it.limit)),
+            &column(ranges, |it| saturating_i64(it.limit)),
             revision,
             &RECOVERY_KEY,
-            &bigint(*due),
+            &saturating_i64(*due),
         ];
 
         let (statement, count) = match (ranges.len(), due) {
@@ -278,7 +278,7 @@ impl Postgres {
     async fn history(&self, query: &HistoryQuery) -> Result<History, StoreError> {
         let numbers = column(&query.numbers, |it| it.cast_signed());
         let after = query.after.map(u64::cast_signed);
-        let [most_rows, most_bytes] = [MAX_PAGE_ROWS, MAX_PAGE_BYTES].map(bigint);
+        let [most_rows, most_bytes] = [MAX_PAGE_ROWS, MAX_PAGE_BYTES].map(saturating_i64);
         let rows = self
             .session
             .query(
@@ -405,10 +405,6 @@ impl Postgres {
         self.session.query(TRIM_LOG, &[&before]).await?;
         Ok(())
     }
-}
-
-fn bigint(count: usize) -> i64 {
-    i64::try_from(count).unwrap_or(i64::MAX)
 }
 
 fn column<R, T>(rows: impl IntoIterator<Item = R>, field: impl Fn(R) -> T) -> Vec<T> {

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::{
     Digest, Entry, FeedId, Statement, SubjectTag, Time, VerifiedRecord, inclusion_proof,
-    inclusion_proofs, leaf_hash,
+    inclusion_proofs, leaf_hash, saturating_usize,
 };
 use interlock_rules::breaker;
 use interlock_rules::charter::{Charters, SignedCharter};
@@ -270,10 +270,7 @@ fn show_windows(
             let mut run = Vec::new();
             let mut bytes = 0;
             let mut whole = sequence == 1;
-            for below in (1..sequence)
-                .rev()
-                .take(usize::try_from(room.run).unwrap_or(usize::MAX))
-            {
+            for below in (1..sequence).rev().take(saturating_usize(room.run)) {
                 let Some(earlier) = verified_at(ledger, *feed, below)? else {
                     break;
                 };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{
     ConsortiumId, Digest, FeedId, ForkProof, PublicKey, RecordId, Signature, Statement, SubjectTag,
-    Time, statement_id,
+    Time, saturating_u32, statement_id,
 };
 use interlock_rules::charter::{
     Charter, CharterSignature, Charters, MAX_CHARTER_BYTES, MAX_SIGNATURES, Role, SignedCharter,
@@ -139,7 +139,7 @@ fn charters(bundle: &proto::Bundle, signatures: &mut u32) -> Result<Charters, Ve
     for (version, signed) in (2..).zip(versions) {
         let signed = signed_charter(signed)
             .ok_or_else(|| VerifyError::at(at(version), "a signature is malformed"))?;
-        *signatures += u32::try_from(signed.signatures.len()).unwrap_or(u32::MAX);
+        *signatures += saturating_u32(signed.signatures.len());
         charters = charters
             .with("charter", &signed)
             .map_err(|error| VerifyError::at(at(version), error))?

@@ -6,6 +6,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::ops::RangeInclusive;
 
 use interlock_client::{Client, Remarks};
+use interlock_record::saturating_u32;
 use interlock_tables::{Cause, Place, cause};
 use interlock_wire::imports::{Hash, ItemTree, customer_leaves};
 use interlock_wire::v1;
@@ -375,7 +376,7 @@ impl Plan {
                 .note_effect(effect.as_ref(), Some(&mut self.measures));
         }
 
-        self.changes.removed = u32::try_from(missing.len()).unwrap_or(u32::MAX);
+        self.changes.removed = saturating_u32(missing.len());
         self.input.warn_approver(
             v1::DiagnosticCode::ImportRemovesCustomer,
             self.changes.removed,
@@ -395,7 +396,7 @@ impl Plan {
             return false;
         };
 
-        self.changes.not_removed = u32::try_from(missing).unwrap_or(u32::MAX);
+        self.changes.not_removed = saturating_u32(missing);
         self.input.warnings.push(cause!(
             NobodyRemoved,
             gap = gap.message(&TimeZone::UTC),

@@ -1,6 +1,6 @@
 //! How much of a feed's flag quota an import may use, and which quota a monthly list needs.
 
-use interlock_record::{Span, Time};
+use interlock_record::{Span, Time, saturating_i64};
 use interlock_wire::v1;
 use serde::Serialize;
 
@@ -81,7 +81,7 @@ impl Quota {
     }
 
     fn time_for(self, flags: u64) -> Span {
-        let windows = i64::try_from(flags.div_ceil(self.share())).unwrap_or(i64::MAX);
+        let windows = saturating_i64(flags.div_ceil(self.share()));
         Span::from_micros(self.window.micros().saturating_mul(windows)).unwrap_or(Span::MAX)
     }
 }

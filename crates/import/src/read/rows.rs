@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_i18n::{Message, msg};
+use interlock_record::saturating_u32;
 use interlock_tables::{Cause, CauseKind, Causes};
 use itertools::Itertools as _;
 use serde::{Serialize, Serializer};
@@ -131,7 +132,7 @@ impl Rows {
         {
             self.sheets.push((row, sheet.map(str::to_owned)));
         }
-        let line = u32::try_from(line).unwrap_or(u32::MAX);
+        let line = saturating_u32(line);
         self.entries.push(Entry {
             line,
             cause: 0,

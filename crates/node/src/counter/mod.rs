@@ -34,7 +34,7 @@ use interlock_engine::ledger::rows::OutboxRow;
 use interlock_engine::local::Mode;
 use interlock_node_transport::connection::{Credentials, Network, SingleKey, Transport};
 use interlock_node_transport::system::clock::Clock;
-use interlock_record::ConsortiumId;
+use interlock_record::{ConsortiumId, saturating_u32};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{self, CallRequest, CallResponse, Entry, List, MAX_IDS, Usage};
@@ -270,7 +270,7 @@ impl Counter {
         let request = |operation| CallRequest {
             key_check: self.key.check().0.to_vec(),
             charter: charters.newest().id().0.to_vec(),
-            charters: u32::try_from(charters.known().count()).unwrap_or(u32::MAX),
+            charters: saturating_u32(charters.known().count()),
             operation: Some(operation),
             keeps_copies: true,
         };

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use interlock_node_transport::system::Mutex;
-use interlock_record::MemberId;
+use interlock_record::{MemberId, saturating_u64};
 use interlock_wire::peer_refusal;
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -279,7 +279,7 @@ impl Admission {
         match penalty {
             None => {}
             Some(Penalty::Paused(pause)) => {
-                let pause_ms = u64::try_from(pause.as_millis()).unwrap_or(u64::MAX);
+                let pause_ms = saturating_u64(pause.as_millis());
                 tracing::warn!(peer = %member, because, pause_ms, "a peer has spent its budget: reading from it is paused");
             }
             Some(Penalty::ShutOut) => {

@@ -9,6 +9,8 @@
 
 use std::time::Duration;
 
+use interlock_record::saturating_i64;
+
 use super::hello::PROGRAM_TOO_OLD;
 
 /// Bytes that a member may push at once.
@@ -107,9 +109,9 @@ impl Bucket {
 
     fn fill(&mut self, now: Duration) {
         let passed = now.saturating_sub(self.filled_at).as_micros();
-        let passed = i64::try_from(passed).unwrap_or(i64::MAX);
+        let passed = saturating_i64(passed);
         // So many tokens a second are as many millionths a microsecond.
-        let a_microsecond = i64::try_from(self.a_second).unwrap_or(i64::MAX);
+        let a_microsecond = saturating_i64(self.a_second);
         let filled = self
             .level
             .saturating_add(passed.saturating_mul(a_microsecond));

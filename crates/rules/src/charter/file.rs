@@ -2,6 +2,7 @@
 //! `interlock charter export` writes, with everyone's signatures.
 
 use crate::text::{FileError, quoted};
+use interlock_record::saturating_u32;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 
@@ -51,7 +52,7 @@ pub fn read(name: &str, text: &str) -> Result<(Charter, Vec<SignedCharter>), Fil
     let at_first = |message| {
         // In JSON a document is on one line, so the message gives the line within it.
         let before = text.split("\"document\"").next().unwrap_or_default();
-        let line = u32::try_from(before.matches('\n').count()).unwrap_or(u32::MAX);
+        let line = saturating_u32(before.matches('\n').count());
         FileError::new(name, line.saturating_add(1), message)
     };
     let first = Charter::parse(name, &document).map_err(|error| {
@@ -80,7 +81,7 @@ fn json_error(name: &str, error: &serde_json::Error) -> FileError {
         .map_or(text.as_str(), |(text, _)| text);
     FileError::new(
         name,
-        u32::try_from(error.line()).unwrap_or(u32::MAX).max(1),
+        saturating_u32(error.line()).max(1),
         format!("column {}: {text}", error.column()),
     )
 }

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::text::{FileError, Item, Table};
-use interlock_record::{Digest, FeedNumber, MemberId, PublicKey, RecordId, Span, Time};
+use interlock_record::{
+    Digest, FeedNumber, MemberId, PublicKey, RecordId, Span, Time, saturating_u32, saturating_u64,
+};
 
 use super::{
     Allowance, BORROWER_CONTACT_RULES, CHARTER_FORMAT, Charter, CounterTerms, DEFAULT_RELEASE_K,
@@ -55,7 +57,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     if active.is_empty() {
         return Err(table.error("member: expected at least one active member"));
     }
-    let quorum = quorum(table, u64::try_from(active.len()).unwrap_or(u64::MAX))?;
+    let quorum = quorum(table, saturating_u64(active.len()))?;
 
     let release_k = table
         .take("release_k")
@@ -220,7 +222,7 @@ fn limits(table: &mut Table<'_>) -> Read<Limits> {
 fn quorum(table: &mut Table<'_>, groups: u64) -> Read<u32> {
     match table.take("quorum") {
         Some(item) => number(&item, groups / 2 + 1, groups),
-        None => Ok(u32::try_from((2 * groups).div_ceil(3)).unwrap_or(u32::MAX)),
+        None => Ok(saturating_u32((2 * groups).div_ceil(3))),
     }
 }
 

@@ -2,7 +2,9 @@
 //! version and of the new one must sign, each key counted once.
 
 use crate::text::FileError;
-use interlock_record::{Digest, Domain, MemberId, PublicKey, Signature, SigningKey};
+use interlock_record::{
+    Digest, Domain, MemberId, PublicKey, Signature, SigningKey, saturating_u32,
+};
 use serde::{Deserialize, Serialize};
 
 use super::{Charter, NotASuccessor, Signers, Status, UnreadableCharter};
@@ -214,7 +216,7 @@ pub(super) fn check(
         Some(short) => Err(MissingSignatures {
             version: next.version,
             of: short.of_version,
-            have: u32::try_from(short.signed.len()).unwrap_or(u32::MAX),
+            have: saturating_u32(short.signed.len()),
             need: short.needed,
         }),
     }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::text::parse_toml;
-use interlock_record::{Digest, Time};
+use interlock_record::{Digest, Time, saturating_u32};
 
 use super::{
     Charter, Charters, MAX_CHARTER_BYTES, NEWEST_CHARTER_RULES, SignedCharter, Status, id_of,
@@ -41,7 +41,7 @@ impl Outline {
             let mut number = |key| table.require(key)?.whole(1..=u64::from(u32::MAX));
             let version = number("version")?;
             let rules = number("rules")?;
-            let narrow = |number| u32::try_from(number).unwrap_or(u32::MAX);
+            let narrow = |number| saturating_u32(number);
             let outline = Self {
                 version: narrow(version),
                 rules: narrow(rules),

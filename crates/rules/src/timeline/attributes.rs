@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_record::{ActivityKind, Measure, MemberId, Reason, Severity, Span, Time};
+use interlock_record::{
+    ActivityKind, Measure, MemberId, Reason, Severity, Span, Time, saturating_u32,
+};
 use serde::Serialize;
 
 use super::activities::Activities;
@@ -115,7 +117,7 @@ pub fn attributes(
         let within = Span::from_days(days);
         LenderWindow {
             days: days.into(),
-            lenders: count(activities.lenders_within(kind, within, at)),
+            lenders: saturating_u32(activities.lenders_within(kind, within, at)),
             partial: at.since(coverage.activities) < within,
         }
     };
@@ -144,11 +146,11 @@ pub fn attributes(
         risk_points: found.points,
         overdue_lenders: distinct(current().map(|it| it.group)),
         worst_severity: current().map(|it| it.severity).max(),
-        fraud_lenders: count(found.fraud.len()),
+        fraud_lenders: saturating_u32(found.fraud.len()),
         open_disputes: found.disputes.values().sum(),
         victim_marker: found.is_victim,
-        running_loans: count(activities.counts(at).loans),
-        days_since_overdue: youngest.map(|age| count(age.micros() / DAY.micros())),
+        running_loans: saturating_u32(activities.counts(at).loans),
+        days_since_overdue: youngest.map(|age| saturating_u32(age.micros() / DAY.micros())),
         repaid_lenders: repaid_lenders(&found.history),
         overdue: OVERDUE_MONTHS.map(overdue).into(),
         applied: APPLIED_DAYS
@@ -176,7 +178,7 @@ fn repaid_lenders(history: &[Arrears]) -> u32 {
         .filter(|it| it.is_repaid)
         .map(|it| it.group)
         .collect();
-    count(groups.into_iter().filter(has_repayment).count())
+    saturating_u32(groups.into_iter().filter(has_repayment).count())
 }
 
 /// The most months in arrears among `months` consecutive ones that end with the last month whose lists
@@ -189,7 +191,7 @@ fn calendar_months(in_arrears: &BTreeSet<i32>, months: u16, at: Time) -> u32 {
             .range(last + 1 - i32::from(months)..=last)
             .count()
     };
-    count(
+    saturating_u32(
         (last_due..=calendar_month(at))
             .map(ending_with)
             .fold(0, usize::max),
@@ -360,9 +362,5 @@ fn distinct<T: Ord>(values: impl Iterator<Item = T>) -> u32 {
     let mut values: Vec<T> = values.collect();
     values.sort_unstable();
     values.dedup();
-    count(values.len())
-}
-
-fn count(number: impl TryInto<u32>) -> u32 {
-    number.try_into().unwrap_or(u32::MAX)
+    saturating_u32(values.len())
 }

@@ -14,7 +14,7 @@ use futures_util::future::try_join_all;
 use interlock_admin::exit::Failure;
 use interlock_admin::wording::{Say, counted};
 use interlock_client::{Client, random_key};
-use interlock_record::{IdType, Time, WithdrawCause};
+use interlock_record::{IdType, Time, WithdrawCause, saturating_u64};
 use interlock_sim::events::Events;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -87,7 +87,7 @@ impl Replay {
             anyhow::Error::from(failure).context(sent)
         })?;
         let locks: Vec<_> = observers.iter().map(Observer::locks).collect();
-        let sending_ms = u64::try_from(sending.as_millis()).unwrap_or(u64::MAX);
+        let sending_ms = saturating_u64(sending.as_millis());
         Ok(Report {
             nodes: observers.len(),
             issuers,

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 use std::time::Duration;
 
-use interlock_record::Time;
+use interlock_record::{Time, saturating_i64, saturating_u64};
 use tokio::time::Instant;
 
 /// How fast events are played.
@@ -56,8 +56,8 @@ impl Pace {
         let Speed::Times(times) = self.speed else {
             return Time::MAX;
         };
-        let elapsed = u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
-        let played = i64::try_from(elapsed.saturating_mul(times)).unwrap_or(i64::MAX);
+        let elapsed = saturating_u64(elapsed.as_micros());
+        let played = saturating_i64(elapsed.saturating_mul(times));
         Time::from_micros(self.first.micros().saturating_add(played)).unwrap_or(Time::MAX)
     }
 

@@ -1,7 +1,7 @@
 //! Who asks which lenders for money, and when: drawn person by person, whatever the lenders answer. So
 //! the same people ask for the same money with a consortium and without one.
 
-use interlock_record::{Span, Time};
+use interlock_record::{Span, Time, saturating_usize};
 
 use super::draw::{Stream, dice, happens};
 use super::plan::different_lenders;
@@ -191,7 +191,7 @@ impl Applicant {
         }
 
         applications.sort_by_key(|application| application.at);
-        let takes = usize::try_from(takes).unwrap_or(usize::MAX);
+        let takes = saturating_usize(takes);
         Self {
             borrower,
             group: number,

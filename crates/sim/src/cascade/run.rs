@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use std::num::NonZeroUsize;
 use std::ops::Range;
 
+use interlock_record::saturating_u32;
 use interlock_rules::text::FileError;
 use itertools::Itertools as _;
 
@@ -107,7 +108,7 @@ impl Runs {
             (jobs, 1)
         };
         let one = |(): &mut (), number: usize| {
-            let number = u32::try_from(number).unwrap_or(u32::MAX);
+            let number = saturating_u32(number);
             let logged = self.logged == Logged::First && number == 0;
             run(scenario, self.seed, number, within, logged)
         };
@@ -217,9 +218,7 @@ fn in_chunks<T: Send, E>(
 ) -> Result<(), E> {
     let count = scenario.borrowers.count;
     let chunk = |(): &mut (), number: usize| {
-        let first = u32::try_from(number)
-            .unwrap_or(u32::MAX)
-            .saturating_mul(CHUNK);
+        let first = saturating_u32(number).saturating_mul(CHUNK);
         work(first..count.min(first.saturating_add(CHUNK)))
     };
     in_order(jobs, count.div_ceil(CHUNK) as usize, || (), chunk, take)
@@ -282,7 +281,7 @@ pub fn sweep<E: From<SweepError>>(
     let one = |(): &mut (), piece: usize| {
         let piece = done + piece;
         let point = &points[piece / reps];
-        let number = u32::try_from(piece % reps).unwrap_or(u32::MAX);
+        let number = saturating_u32(piece % reps);
         let rows = |scenario: &Scenario| {
             let run = Run::of(scenario, runs.seed, number);
             let run = run.map_err(|error| SweepError::Run {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeSet, BinaryHeap};
 
 use super::{Direction, Graph, GraphError, check_size};
+use interlock_record::saturating_u32;
 use interlock_trials::dice::Dice;
 use itertools::Itertools as _;
 
@@ -26,7 +27,7 @@ const SHUFFLES: usize = 20;
 pub fn configuration(degrees: &[u32], dice: &mut Dice) -> Result<Graph, GraphError> {
     let ends: u64 = degrees.iter().map(|degree| u64::from(*degree)).sum();
     check_size(degrees.len() as u64, ends.div_ceil(2))?;
-    let nodes = u32::try_from(degrees.len()).unwrap_or(u32::MAX);
+    let nodes = saturating_u32(degrees.len());
     if !is_graphical(degrees) {
         return Err(GraphError::NotGraphical);
     }

@@ -2,6 +2,7 @@
 //! its nodes and edges carry beside is passed over; hyperedges, ports and graphs within nodes are
 //! refused.
 
+use interlock_record::{saturating_u32, saturating_usize};
 use interlock_rules::text::FileError;
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
@@ -29,9 +30,9 @@ pub fn read_graphml(file: &str, text: &str) -> Result<NamedGraph, FileError> {
     let mut reader = Reader::from_str(text);
     let done = walk.through(&mut reader);
     let error = |message: String, byte: u64| {
-        let byte = usize::try_from(byte).unwrap_or(usize::MAX).min(text.len());
+        let byte = saturating_usize(byte).min(text.len());
         let line = text.as_bytes()[..byte].split(|byte| *byte == b'\n').count();
-        FileError::new(file, u32::try_from(line).unwrap_or(u32::MAX), message)
+        FileError::new(file, saturating_u32(line), message)
     };
     done.map_err(|message| error(message, walk.at))?;
     let Some(direction) = walk.direction else {

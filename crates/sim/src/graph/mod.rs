@@ -12,6 +12,8 @@ mod random;
 mod regular;
 mod small_world;
 
+use interlock_record::saturating_u32;
+
 pub use attachment::barabasi_albert;
 pub use chance::Chance;
 pub use degrees::configuration;
@@ -158,7 +160,7 @@ impl Graph {
     /// How many nodes there are.
     pub fn nodes(&self) -> u32 {
         // There is one start more than there are nodes, and at most MAX_NODES of these.
-        u32::try_from(self.starts.len() - 1).unwrap_or(u32::MAX)
+        saturating_u32(self.starts.len() - 1)
     }
 
     /// The neighbours of a node, ascending. Where edges lead one way, those that the node follows.

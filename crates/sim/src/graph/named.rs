@@ -2,6 +2,8 @@
 
 use std::collections::HashMap;
 
+use interlock_record::saturating_u32;
+
 use super::{Direction, Graph, GraphError, check_size};
 
 /// A graph whose nodes have names.
@@ -28,7 +30,7 @@ impl Draft {
             return Ok(number);
         }
         check_size(self.names.len() as u64 + 1, 0)?;
-        let number = u32::try_from(self.names.len()).unwrap_or(u32::MAX);
+        let number = saturating_u32(self.names.len());
         self.numbers.insert(name.to_owned(), number);
         self.names.push(name.to_owned());
         Ok(number)
@@ -51,7 +53,7 @@ impl Draft {
     }
 
     pub(super) fn finish(self, direction: Direction) -> Result<NamedGraph, GraphError> {
-        let nodes = u32::try_from(self.names.len()).unwrap_or(u32::MAX);
+        let nodes = saturating_u32(self.names.len());
         let graph = Graph::new(nodes, self.edges, direction)?;
         Ok(NamedGraph {
             graph,

@@ -1,6 +1,8 @@
 //! The probabilities: a bound for one pair, and the correction for having looked at many.
 #![allow(clippy::float_arithmetic)]
 
+use interlock_record::saturating_u32;
+
 /// How improbable at least it is that a shuffle gives `observed` where it gives `expected` on average,
 /// as -ln of the probability.
 ///
@@ -27,7 +29,7 @@ pub(super) fn holm(nats: &[f64]) -> Vec<f64> {
     order.sort_by(|a, b| nats[*b].total_cmp(&nats[*a]));
     let mut corrected = vec![1.0; nats.len()];
     let mut least = 0.0_f64;
-    let mut left = f64::from(u32::try_from(nats.len()).unwrap_or(u32::MAX));
+    let mut left = f64::from(saturating_u32(nats.len()));
     for index in order {
         least = least.max((left * (-nats[index]).exp()).min(1.0));
         corrected[index] = least;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::Time;
+use interlock_record::{Time, saturating_u32};
 use itertools::Itertools as _;
 
 use super::{MAX_OCCASION_FLAGS, OCCASION};
@@ -41,7 +41,7 @@ impl Observed {
     /// known; what is seen of its other flags counts in any case. A flag that was derived from others
     /// does not belong here: it says itself that it is an echo.
     pub fn flag(&mut self, issuer: &str, subject: &[u8], at: Time, batch: u64) {
-        let next = u32::try_from(self.subjects.len()).unwrap_or(u32::MAX);
+        let next = saturating_u32(self.subjects.len());
         let number = match self.subjects.get(subject) {
             Some(number) => *number,
             None => *self.subjects.entry(subject.to_vec()).or_insert(next),

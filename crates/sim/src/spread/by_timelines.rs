@@ -1,6 +1,6 @@
 //! The same answered in full: every member's timeline over everybody's receipts.
 
-use interlock_record::Measure;
+use interlock_record::{Measure, saturating_u32};
 use interlock_rules::evidence::Evidence;
 use interlock_rules::policy::Policy;
 use itertools::Itertools as _;
@@ -24,7 +24,7 @@ pub fn lock_waves(policies: &[Policy], issuers: &[u32], waves: &[Option<u32>]) -
         ..Evidence::default()
     };
 
-    let members = u32::try_from(policies.len()).unwrap_or(u32::MAX);
+    let members = saturating_u32(policies.len());
     let last = waves.iter().flatten().max().map_or(0, |last| last + 2);
     let wave_of = |(number, policy)| {
         let steps = timeline_of(number, members, policy, &evidence).transitions;

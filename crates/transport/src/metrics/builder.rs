@@ -2,7 +2,7 @@
 
 use std::sync::atomic::AtomicU64;
 
-use interlock_record::Time;
+use interlock_record::{Time, saturating_i64};
 use prometheus_client::encoding::prometheus_text;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -55,7 +55,7 @@ impl MetricsBuilder {
     /// A gauge without labels.
     pub fn gauge(&mut self, name: &str, help: &str, value: u64) {
         let gauge: Gauge = Gauge::default();
-        gauge.set(i64::try_from(value).unwrap_or(i64::MAX));
+        gauge.set(saturating_i64(value));
         self.registry.register(name, help, gauge);
     }
 
@@ -101,9 +101,7 @@ impl MetricsBuilder {
     pub fn gauges(&mut self, name: &str, help: &str, values: impl Iterator<Item = (Labels, u64)>) {
         let family = Family::<Labels, Gauge>::default();
         for (labels, value) in values {
-            family
-                .get_or_create(&labels)
-                .set(i64::try_from(value).unwrap_or(i64::MAX));
+            family.get_or_create(&labels).set(saturating_i64(value));
         }
         self.registry.register(name, help, family);
     }

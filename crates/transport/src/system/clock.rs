@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::ensure;
-use interlock_record::{Span, Time};
+use interlock_record::{Span, Time, saturating_i64};
 use interlock_rules::charter::{Charter, Member};
 use serde::Deserialize;
 use tokio::sync::watch;
@@ -116,7 +116,7 @@ impl Clock {
         match &self.0 {
             TimeSource::Reading(_) => tokio::time::sleep(wait).await,
             TimeSource::Stepped { clock, .. } => {
-                let micros = i64::try_from(wait.as_micros()).unwrap_or(i64::MAX);
+                let micros = saturating_i64(wait.as_micros());
                 let until = start.plus(Span::from_micros(micros).unwrap_or(Span::MAX));
                 // The sender is this clock's own: it is there.
                 let _ = clock.0.subscribe().wait_for(|now| *now >= until).await;

@@ -9,7 +9,7 @@ use interlock_client::{Client, Time};
 use interlock_i18n::{Message, msg};
 use interlock_import::loans::{Sharing, required_fields};
 use interlock_import::{Draft, Error, Example, Input, Kind, Map, Progress, Source};
-use interlock_record::Span;
+use interlock_record::{Span, saturating_usize};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
@@ -237,7 +237,7 @@ impl Upload {
         };
         let request = answers::request(self.kind, &state.answers, draft.zone()).map_err(ask)?;
 
-        let bytes = usize::try_from(draft.plan_bytes).unwrap_or(usize::MAX);
+        let bytes = saturating_usize(draft.plan_bytes);
         let memory = self
             .shared
             .memory

@@ -1,6 +1,6 @@
 //! Answers for requests of which not everything is written.
 
-use interlock_record::{Statement, StatementId};
+use interlock_record::{Statement, StatementId, saturating_usize};
 
 use crate::ledger::LedgerError;
 use crate::replica::evidence::index::target;
@@ -59,9 +59,7 @@ impl WrittenPart {
                 .filter(|index| is_flag(*index))
                 .filter(is_written);
             let mut fitting: Vec<usize> = flags.collect();
-            let fits = usize::try_from(room.left)
-                .unwrap_or(usize::MAX)
-                .min(fitting.len());
+            let fits = saturating_usize(room.left).min(fitting.len());
             let over = fitting.split_off(fits);
 
             // The flags that fit use up quota too, which delays the time at which the rest has room.

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::threads::spawn_thread;
-use interlock_record::{SubjectTag, Time};
+use interlock_record::{SubjectTag, Time, saturating_u32};
 use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
@@ -192,7 +192,7 @@ impl LookupLog {
     ) -> Result<PendingLookup, Status> {
         let log = &self.0;
         let answers: Vec<_> = subjects.map(|subject| (subject, 0)).collect();
-        let permits = u32::try_from(answers.len()).unwrap_or(u32::MAX);
+        let permits = saturating_u32(answers.len());
         let room = match log.room.clone().try_acquire_many_owned(permits) {
             Ok(room) if !log.queue.is_closed() => Some(room),
             _ => None,

@@ -5,6 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use hyper::header::{ALLOW, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
+use interlock_record::saturating_u64;
 use interlock_wire::{ErrorReason, refusal, retry_delay};
 use prost::Message as _;
 use prost_reflect::DynamicMessage;
@@ -63,10 +64,7 @@ impl HttpError {
         }
         if let Some(delay) = retry_delay(&self.status) {
             let seconds = delay.as_millis().div_ceil(1_000);
-            headers.insert(
-                RETRY_AFTER,
-                u64::try_from(seconds).unwrap_or(u64::MAX).into(),
-            );
+            headers.insert(RETRY_AFTER, saturating_u64(seconds).into());
         }
         response
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use interlock_engine::local::Overlay;
-use interlock_record::Span;
+use interlock_record::{Span, saturating_usize};
 use interlock_rules::charter::Quota;
 use interlock_rules::limits::{MAX_MEMBERS, MAX_POLICY_BYTES, MAX_THRESHOLD};
 use interlock_rules::text::{Item, Table};
@@ -196,7 +196,7 @@ pub(super) fn members(
                     item.error("expected fewer platforms: earlier groups have taken the rest")
                 );
             }
-            let wanted = usize::try_from(item.whole(1..=left)?).unwrap_or(usize::MAX);
+            let wanted = saturating_usize(item.whole(1..=left)?);
             let free = (0..platforms).filter(|platform| !taken.contains(platform));
             members.extend(free.take(wanted));
         }

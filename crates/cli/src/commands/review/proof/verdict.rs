@@ -7,7 +7,7 @@ use interlock_admin::wording::{counted, printable, short};
 use interlock_client::view::{FlagView, MeasureView, Standing, TransitionView};
 use interlock_engine::proof::{BundleStatement, CANNOT_SHOW, Verdict};
 use interlock_engine::replica::Ineligible;
-use interlock_record::{FeedId, Flag, Measure, Statement};
+use interlock_record::{FeedId, Flag, Measure, Statement, saturating_u32};
 use interlock_rules::timeline::FlagScore;
 use interlock_wire::v1;
 use serde::ser::SerializeStruct as _;
@@ -230,7 +230,7 @@ fn says(statement: &Statement) -> String {
 
 /// A flag that means something, with its account.
 fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedFlag {
-    let percent = |value: u64| u32::try_from(value).unwrap_or(u32::MAX);
+    let percent = |value: u64| saturating_u32(value);
     let factors = account.factors;
     WeighedFlag(FlagView {
         statement: said.id.to_string(),

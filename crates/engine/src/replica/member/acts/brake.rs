@@ -1,6 +1,6 @@
 //! A person's answer to the brake, for all measures that wait because of it.
 
-use interlock_record::SubjectTag;
+use interlock_record::{SubjectTag, saturating_u64};
 
 use super::{remember_audited, state};
 use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
@@ -42,7 +42,7 @@ pub(crate) fn answer_brake(
     if waiting.is_empty() {
         return Ok(Err(ActionError::NotBraked));
     }
-    let subjects = u64::try_from(waiting.len()).unwrap_or(u64::MAX);
+    let subjects = saturating_u64(waiting.len());
     for (key, _) in waiting {
         if let Some(subject) = key.get(BRAKED.len()..).and_then(SubjectTag::from_slice) {
             work.revisit(subject);

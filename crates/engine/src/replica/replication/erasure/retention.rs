@@ -14,7 +14,7 @@ mod check;
 
 use std::collections::BTreeSet;
 
-use interlock_record::{FeedId, RecordId, StatementId, Time, VerifiedRecord};
+use interlock_record::{FeedId, RecordId, StatementId, Time, VerifiedRecord, saturating_usize};
 use interlock_rules::charter::{Charters, DAY_MICROS, Limits, day_of};
 
 use crate::ledger::rows::RetentionRow;
@@ -109,7 +109,7 @@ impl RetentionRound {
         }
 
         let room = room(&limits, used_today(ledger, own, now)?, now);
-        let room = usize::try_from(room).unwrap_or(usize::MAX);
+        let room = saturating_usize(room);
         Ok(Self {
             cutoffs: Cutoffs::new(&limits, now),
             feeds,

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{EraseGround, FeedId, MAX_LIST, Seen, SeenHead, Span, Statement, Time};
+use interlock_record::{
+    EraseGround, FeedId, MAX_LIST, Seen, SeenHead, Span, Statement, Time, saturating_u32,
+};
 use interlock_rules::charter::Charter;
 use interlock_types::claims::HeadClaim;
 
@@ -20,7 +22,7 @@ const MAX_SEEN_STATEMENTS: usize = 64;
 /// The default interval between acknowledgements: (members / 10)² minutes, from a minute to an hour.
 /// Every member names every feed, so the size of a round grows with the same square.
 pub fn default_seen_every(active_members: usize) -> Span {
-    let members = u32::try_from(active_members).unwrap_or(u32::MAX);
+    let members = saturating_u32(active_members);
     let secs = members.saturating_pow(2).saturating_mul(60) / 100;
     Span::from_secs(secs).clamp(SEEN_EVERY, MAX_SEEN_EVERY)
 }

@@ -12,7 +12,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use interlock_record::{FeedId, Header, MemberId, Span, Time};
+use interlock_record::{FeedId, Header, MemberId, Span, Time, saturating_usize};
 use interlock_rules::charter::Charters;
 
 use crate::replica::replication::gossip::Gossip;
@@ -64,7 +64,7 @@ impl Lateness {
         let burst = self.bursts.entry(feed).or_default();
         burst.came.push_back((now, flags));
         // Each entry has at least one flag, so older ones cannot matter.
-        let most = usize::try_from(LATE_BURST_FLAGS).unwrap_or(usize::MAX);
+        let most = saturating_usize(LATE_BURST_FLAGS);
         while burst.came.len() > most
             || burst
                 .came

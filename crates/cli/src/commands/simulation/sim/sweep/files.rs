@@ -7,6 +7,7 @@ use std::path::Path;
 
 use anyhow::Context as _;
 use interlock_admin::exit::Failure;
+use interlock_record::saturating_usize;
 use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
 use interlock_sim::cascade::{Column, Scenario, SweepRows, row_columns, scenario_columns};
 
@@ -129,7 +130,7 @@ fn end_of_last_line(file: &File) -> io::Result<u64> {
     let mut end = file.metadata()?.len();
     let mut buffer = [0_u8; 4_096];
     while end > 0 {
-        let length = usize::try_from(end).unwrap_or(usize::MAX).min(buffer.len());
+        let length = saturating_usize(end).min(buffer.len());
         end -= length as u64;
         file.read_exact_at(&mut buffer[..length], end)?;
         if let Some(last) = buffer[..length].iter().rposition(|byte| *byte == b'\n') {

@@ -15,7 +15,7 @@ use interlock_engine::ledger::{
 };
 use interlock_engine::replica::{flags_revived_by, latest_held, signed_charters, voided_records};
 use interlock_node::peers::Links;
-use interlock_record::{Erase, FeedId, FeedNumber, MemberId, Statement, VerifiedRecord};
+use interlock_record::{Erase, FeedId, MemberId, Statement, VerifiedRecord};
 use interlock_rules::charter::{BadCharter, Charter, CharterSignature, SignedCharter};
 use interlock_types::loss::MAX_VOIDED_RECORDS;
 use interlock_wire::v1::governance_server::Governance;
@@ -158,10 +158,7 @@ impl Governance for GovernanceService {
         }
         let member = violations.finish(member)?;
 
-        let feed = FeedId {
-            member,
-            number: FeedNumber(feed),
-        };
+        let feed = FeedId::new(member, feed);
         let records = read_store(&self.store, move |store| {
             voided_records(&store, feed, after_sequence)
         })
@@ -226,10 +223,7 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
     }
     let (feed, sequence) = token.rsplit_once('/')?;
     let (member, number) = feed.split_once('/')?;
-    let feed = FeedId {
-        member: member.parse().ok()?,
-        number: FeedNumber(number.parse().ok()?),
-    };
+    let feed = FeedId::new(member.parse().ok()?, number.parse().ok()?);
     Some(Some((
         feed,
         sequence.parse().ok().filter(|sequence| *sequence > 0)?,

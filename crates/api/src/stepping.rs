@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use interlock_node::access::Caller;
 use interlock_node::writer::{WriterGone, WriterView};
 use interlock_node_transport::system::clock::SteppedClock;
-use interlock_record::{FeedId, FeedNumber, Time};
+use interlock_record::{FeedId, Time};
 use interlock_wire::v1::stepping_server::Stepping;
 use interlock_wire::{Violations, time, v1};
 use tokio::sync::Mutex;
@@ -102,13 +102,7 @@ fn awaited(after: &[v1::KnownRecord]) -> Result<BTreeMap<FeedId, u64>, String> {
     }
     let record = |record: &v1::KnownRecord| {
         let member = record.member.parse().map_err(|error| format!("{error}"))?;
-        Ok((
-            FeedId {
-                member,
-                number: FeedNumber(record.feed),
-            },
-            record.sequence,
-        ))
+        Ok((FeedId::new(member, record.feed), record.sequence))
     };
     after.iter().map(record).collect()
 }

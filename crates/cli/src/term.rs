@@ -2,7 +2,7 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use interlock_client::term::Vocabulary;
-use interlock_record::{FeedId, FeedNumber};
+use interlock_record::FeedId;
 
 pub(crate) use interlock_client::term::wire;
 
@@ -20,10 +20,7 @@ pub(crate) fn term<T: Vocabulary>() -> impl TypedValueParser<Value = T> {
 pub(crate) fn feed(text: &str) -> Result<FeedId, String> {
     let parts = text.split_once('/').and_then(|(member, number)| {
         let number = number.parse::<u32>().ok().filter(|number| *number > 0)?;
-        Some(FeedId {
-            member: member.parse().ok()?,
-            number: FeedNumber(number),
-        })
+        Some(FeedId::new(member.parse().ok()?, number))
     });
     parts.ok_or_else(|| format!("expected MEMBER/FEED such as acme/1, got {text:?}"))
 }

@@ -4,8 +4,7 @@ use prost::Message as _;
 
 use crate::limits::{HEADER_VERSION, MAX_HEADER_BYTES, MAX_STATEMENTS};
 use crate::{
-    ConsortiumId, Digest, FeedId, FeedNumber, MemberId, RecordError, RecordId, Time, proto,
-    saturating_usize,
+    ConsortiumId, Digest, FeedId, MemberId, RecordError, RecordId, Time, proto, saturating_usize,
 };
 
 /// A decoded header. Hashes and signatures cover the bytes that it was decoded from, which are kept
@@ -97,13 +96,13 @@ impl Header {
             version: message.version,
             consortium: ConsortiumId::from_slice(&message.consortium)
                 .ok_or(out_of_range("consortium"))?,
-            feed: FeedId {
-                member: message
+            feed: FeedId::new(
+                message
                     .member
                     .parse::<MemberId>()
                     .map_err(|_| out_of_range("member"))?,
-                number: FeedNumber(message.feed),
-            },
+                message.feed,
+            ),
             sequence: message.sequence,
             previous,
             feed_root: Digest::from_slice(&message.feed_root).ok_or(out_of_range("feed_root"))?,

@@ -253,6 +253,16 @@ pub struct FeedId {
     pub number: FeedNumber,
 }
 
+impl FeedId {
+    /// The member's feed with this number.
+    pub const fn new(member: MemberId, number: u32) -> Self {
+        Self {
+            member,
+            number: FeedNumber(number),
+        }
+    }
+}
+
 impl fmt::Display for FeedId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.member, self.number)
@@ -282,6 +292,11 @@ pub struct Position {
 }
 
 impl Position {
+    /// The feed that has the statement.
+    pub const fn feed_id(&self) -> FeedId {
+        FeedId::new(self.member, self.feed.0)
+    }
+
     /// The position after all of a member's statements up to `time`.
     pub const fn last(member: MemberId, time: crate::Time) -> Self {
         Self {

@@ -4,7 +4,7 @@ mod closes;
 mod merge;
 mod replay;
 
-use interlock_record::{FeedId, FeedNumber, Span, Time};
+use interlock_record::{FeedId, Span, Time};
 
 pub use crate::generated::counter::v1::*;
 use crate::v1::{ActivityKind, IdType, Outcome, WithdrawCause};
@@ -63,10 +63,7 @@ impl From<CheckResult> for Result<CallResponse, tonic::Status> {
 /// The feed that a counter's certificate names. Its key is in no charter, so peers refuse it.
 #[expect(clippy::missing_panics_doc, reason = "the name is a constant")]
 pub fn feed() -> FeedId {
-    FeedId {
-        member: "counter".parse().expect("a valid member id"),
-        number: FeedNumber(1),
-    }
+    FeedId::new("counter".parse().expect("a valid member id"), 1)
 }
 
 /// A time of the protocol.

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{
-    Digest, FeedId, FeedNumber, PublicKey, RecordId, Signature, SignedHeader, Time,
-};
+use interlock_record::{Digest, FeedId, PublicKey, RecordId, Signature, SignedHeader, Time};
 use interlock_rules::charter::{CharterSignature, Role, SignedCharter, SignerKey};
 use interlock_types::claims::{CharterClaim, HeadClaim, MissingContent, PullRange, RequestedRange};
 use interlock_types::clock::{FrameTimes, LastFrame};
@@ -18,10 +16,7 @@ pub struct BadFrame(pub &'static str);
 
 fn feed(member: &str, number: u32) -> Result<FeedId, BadFrame> {
     let member = member.parse().map_err(|_| BadFrame("a member id"))?;
-    Ok(FeedId {
-        member,
-        number: FeedNumber(number),
-    })
+    Ok(FeedId::new(member, number))
 }
 
 impl From<&HeadClaim> for peer::Head {

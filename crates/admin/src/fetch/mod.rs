@@ -11,7 +11,7 @@ use std::sync::Arc;
 use interlock_node::Config;
 use interlock_node::peers::joining::{JoinResponse, ask_members};
 use interlock_node_transport::connection::Tcp;
-use interlock_record::{FeedId, FeedNumber, Signer};
+use interlock_record::{FeedId, Signer};
 use interlock_rules::charter::Charters;
 
 pub use self::counter_key::{CounterKeyFetch, FetchedCounterKey};
@@ -46,10 +46,7 @@ async fn ask_for(
     say: Say,
     mut collect: impl FnMut(&JoinResponse) -> bool,
 ) -> anyhow::Result<()> {
-    let feed = FeedId {
-        member: config.member,
-        number: FeedNumber(config.feed),
-    };
+    let feed = FeedId::new(config.member, config.feed);
     let mut has_all = false;
     let is_enough = |response: &JoinResponse| {
         has_all = collect(response);

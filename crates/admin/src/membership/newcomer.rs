@@ -7,7 +7,7 @@ use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
 use interlock_node_transport::connection::Tcp;
-use interlock_record::{FeedId, FeedNumber, Signer};
+use interlock_record::{FeedId, Signer};
 use interlock_rules::charter::SignedCharter;
 use itertools::Itertools as _;
 
@@ -42,10 +42,7 @@ impl<'a> Newcomer<'a> {
     /// When either is missing or invalid.
     pub fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
         let config = Config::load(&files.config()).map_err(bad_input)?;
-        let feed = FeedId {
-            member: config.member,
-            number: FeedNumber(config.feed),
-        };
+        let feed = FeedId::new(config.member, config.feed);
         if matches!(config.charter.try_exists(), Ok(false)) {
             let file = config.charter.display();
             let why = format!(

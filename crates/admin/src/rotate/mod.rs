@@ -5,7 +5,7 @@ mod step;
 
 use anyhow::Context as _;
 use interlock_client::{Client, Remarks};
-use interlock_record::{FeedId, FeedNumber, PublicKey};
+use interlock_record::{FeedId, PublicKey};
 use interlock_rules::charter::{Charter, Feed};
 use interlock_wire::v1;
 
@@ -70,10 +70,7 @@ impl Rotation {
     }
 
     const fn id(&self, number: u32) -> FeedId {
-        FeedId {
-            member: self.files.config.member,
-            number: FeedNumber(number),
-        }
+        FeedId::new(self.files.config.member, number)
     }
 
     fn feeds(&self) -> impl Iterator<Item = (u32, &Feed)> {

@@ -7,7 +7,7 @@ use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, subject_evidence};
 use interlock_node::access::{Caller, require_role_of};
 use interlock_record::{
-    Digest, FeedId, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
+    Digest, Flag, Measure, Position, Reason, Severity, Statement, SubjectTag, Withdraw,
     WithdrawCause,
 };
 use interlock_rules::timeline::{EvaluationContext, over_at};
@@ -174,10 +174,7 @@ fn marker_withdrawals(
 
 /// The tags that one call marked, given one of its markers. Blocks.
 fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
-    let feed = FeedId {
-        member: marker.member,
-        number: marker.feed,
-    };
+    let feed = marker.feed_id();
     let Some(record) = verified_record(&context.store, feed, marker.sequence)? else {
         return Ok(Vec::new());
     };

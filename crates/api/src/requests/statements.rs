@@ -3,8 +3,8 @@
 use interlock_engine::ledger::rows::DraftSource;
 use interlock_engine::replica::PublishOptions;
 use interlock_record::{
-    Country, Cure, Dispute, Erase, FeedId, FeedNumber, Recall, Receipt, Release, Resolve,
-    Statement, StatementId, Withdraw,
+    Country, Cure, Dispute, Erase, FeedId, Recall, Receipt, Release, Resolve, Statement,
+    StatementId, Withdraw,
 };
 use interlock_wire::{Violations, v1};
 
@@ -98,10 +98,7 @@ pub(crate) fn release(request: &v1::ReleaseRequest) -> Validated<Statement> {
         violations.add("sequence", "expected a sequence number from 1");
     }
     violations.finish(member.map(|member| {
-        let feed = FeedId {
-            member,
-            number: FeedNumber(request.feed),
-        };
+        let feed = FeedId::new(member, request.feed);
         Statement::Release(Release {
             feed,
             sequence: request.sequence,

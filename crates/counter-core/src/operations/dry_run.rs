@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_record::{Digest, FeedId, FeedNumber, MemberId};
+use interlock_record::{Digest, FeedId, MemberId};
 use interlock_rules::charter::Charters;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{CallResponse, Entry, Recovery};
@@ -31,10 +31,7 @@ impl DryRun {
         };
         Self {
             consortium: Arc::new(consortium),
-            feed: FeedId {
-                member,
-                number: FeedNumber(1),
-            },
+            feed: FeedId::new(member, 1),
         }
     }
 

@@ -1,7 +1,7 @@
 //! The keys of rows. Numbers are big-endian, so that keys sort like the numbers in them.
 
 use interlock_record::{
-    Digest, FeedId, FeedNumber, MemberId, Position, RecordId, StatementId, SubjectTag, Time,
+    Digest, FeedId, MemberId, Position, RecordId, StatementId, SubjectTag, Time,
 };
 use interlock_rules::charter::{DAY_MICROS, day_of};
 use prost::encoding::{decode_varint, encode_varint};
@@ -106,10 +106,7 @@ pub fn feed_of_key(key: &[u8]) -> Option<FeedId> {
         .unwrap_or(member.len());
     let member = std::str::from_utf8(&member[..end]).ok()?.parse().ok()?;
     let number = rest.get(..4)?.try_into().ok()?;
-    Some(FeedId {
-        member,
-        number: FeedNumber(u32::from_be_bytes(number)),
-    })
+    Some(FeedId::new(member, u32::from_be_bytes(number)))
 }
 
 /// A record, by issuer and sequence.

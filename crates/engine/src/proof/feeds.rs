@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{
-    ConsortiumId, Digest, Entry, FeedId, FeedNumber, Header, RecordId, Signature, leaf_hash,
-    record_id, verify_header, verify_inclusion,
+    ConsortiumId, Digest, Entry, FeedId, Header, RecordId, Signature, leaf_hash, record_id,
+    verify_header, verify_inclusion,
 };
 use interlock_rules::charter::Charters;
 
@@ -34,10 +34,7 @@ pub(super) struct FeedRecords<'a> {
 
 /// The id of a feed from the fields of a message.
 pub(super) fn feed_id(member: &str, number: u32) -> Option<FeedId> {
-    Some(FeedId {
-        member: member.parse().ok()?,
-        number: FeedNumber(number),
-    })
+    Some(FeedId::new(member.parse().ok()?, number))
 }
 
 /// The hashes of an audit path.

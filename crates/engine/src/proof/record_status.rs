@@ -194,10 +194,7 @@ impl<'a> FinalityCheck<'a> {
 
     /// How many groups have seen a record, if its place in its feed is proven.
     pub(super) fn seen_by(&self, position: &Position) -> Countersigned {
-        let feed = FeedId {
-            member: position.member,
-            number: position.feed,
-        };
+        let feed = position.feed_id();
         let line = self.lines.get(&feed);
         let record = line.and_then(|line| line.records.get(&position.sequence));
         let linked = record.is_some_and(|record| record.linked);

@@ -8,7 +8,7 @@ use anyhow::{Context as _, ensure};
 use interlock_engine::local::LocalSettings;
 use interlock_node_transport::config::secret;
 use interlock_node_transport::system::clock::Clock;
-use interlock_record::{FeedId, FeedNumber, Pepper, Placeholders, PublicKey, Signer, Time};
+use interlock_record::{FeedId, Pepper, Placeholders, PublicKey, Signer, Time};
 use interlock_rules::charter::{Charter, Charters, SignedCharter};
 
 use super::{Config, PepperFiles};
@@ -88,10 +88,7 @@ impl Config {
     }
 
     const fn feed_id(&self) -> FeedId {
-        FeedId {
-            member: self.member,
-            number: FeedNumber(self.feed),
-        }
+        FeedId::new(self.member, self.feed)
     }
 
     fn clock_for(&self, charters: &Charters) -> anyhow::Result<Clock> {

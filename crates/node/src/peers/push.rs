@@ -8,7 +8,7 @@ use std::sync::{Arc, MutexGuard};
 use interlock_engine::mailbox::Mailbox;
 use interlock_engine::replica::{ContentAnswer, Effect, Input, PullEnd};
 use interlock_node_transport::system::Mutex;
-use interlock_record::{FeedId, FeedNumber, MemberId};
+use interlock_record::{FeedId, MemberId};
 use interlock_rules::charter::Charters;
 use interlock_types::claims::FrontierCompleteness;
 use interlock_wire::peer::{self, push_frame, reply_frame};
@@ -63,10 +63,7 @@ struct LinkState {
 
 impl LinkState {
     fn queues(&self, member: MemberId) -> impl Iterator<Item = (&FeedId, &PushQueue)> {
-        let [first, last] = [0, u32::MAX].map(|it| FeedId {
-            member,
-            number: FeedNumber(it),
-        });
+        let [first, last] = [0, u32::MAX].map(|it| FeedId::new(member, it));
         self.push.range(first..=last)
     }
 

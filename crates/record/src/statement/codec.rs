@@ -8,8 +8,8 @@ use super::{
 };
 use crate::proto::{self, statement::Kind};
 use crate::{
-    ActivityKind, CureKind, Digest, DisputeGround, EraseGround, FeedId, FeedNumber, IdType,
-    Measure, NEWEST_RULES, Outcome, Reason, RecordId, Severity, StatementId, SubjectTag, Time,
+    ActivityKind, CureKind, Digest, DisputeGround, EraseGround, FeedId, IdType, Measure,
+    NEWEST_RULES, Outcome, Reason, RecordId, Severity, StatementId, SubjectTag, Time,
     WithdrawCause,
 };
 
@@ -345,8 +345,5 @@ fn feed(member: &str, number: u32) -> Result<FeedId, Inert> {
     let member = member
         .parse()
         .map_err(|_| Inert::OutOfRange { field: "member" })?;
-    Ok(FeedId {
-        member,
-        number: FeedNumber(number),
-    })
+    Ok(FeedId::new(member, number))
 }

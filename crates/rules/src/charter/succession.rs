@@ -1,6 +1,6 @@
 //! Which charter version may follow which: a new version must not change the past.
 
-use interlock_record::{Digest, FeedId, FeedNumber, MemberId};
+use interlock_record::{Digest, FeedId, MemberId};
 
 use super::{Charter, SUPERSEDE_RULES, Status};
 
@@ -139,10 +139,7 @@ fn check_member(id: MemberId, previous: &Charter, next: &Charter) -> Result<(), 
         return Err(NotASuccessor::MemberBack(id));
     }
     for (number, feed) in &before.feeds {
-        let id = FeedId {
-            member: id,
-            number: FeedNumber(number.0),
-        };
+        let id = FeedId::new(id, number.0);
         let after = after
             .feeds
             .get(number)

@@ -265,13 +265,7 @@ impl<'a> References<'a> {
     /// Who released the flag's record, and when.
     fn releases(&self, target: &PositionedStatement) -> Vec<(Time, MemberId)> {
         let at = target.position;
-        let record = (
-            FeedId {
-                member: at.member,
-                number: at.feed,
-            },
-            at.sequence,
-        );
+        let record = (at.feed_id(), at.sequence);
         let releases = self.releases.get(&record).into_iter().flatten();
         releases
             .map(|placed| (placed.position.time, placed.position.member))

@@ -2,8 +2,8 @@
 //! Not here: the certificate around it, and whether a binding is believed.
 
 use interlock_record::{
-    ConsortiumId, Digest, Domain, FeedId, FeedNumber, MemberId, PublicKey, Signature, Signer,
-    SigningFailed, Time, sign_checked,
+    ConsortiumId, Digest, Domain, FeedId, MemberId, PublicKey, Signature, Signer, SigningFailed,
+    Time, sign_checked,
 };
 use sha2::{Digest as _, Sha256};
 
@@ -71,10 +71,7 @@ impl Binding {
         let member = std::str::from_utf8(member).ok()?.trim_end_matches('\0');
         Some(Self {
             consortium: ConsortiumId(*consortium),
-            feed: FeedId {
-                member: member.parse().ok()?,
-                number: FeedNumber(u32::from_be_bytes(*number)),
-            },
+            feed: FeedId::new(member.parse().ok()?, u32::from_be_bytes(*number)),
             not_before: Time::from_micros(i64::from_be_bytes(*not_before))?,
             not_after: Time::from_micros(i64::from_be_bytes(*not_after))?,
         })
@@ -169,10 +166,7 @@ mod tests {
         let key = SigningKey::from_seed([7; 32]);
         let binding = Binding {
             consortium: ConsortiumId([3; 32]),
-            feed: FeedId {
-                member: "acme".parse().expect("valid"),
-                number: FeedNumber(2),
-            },
+            feed: FeedId::new("acme".parse().expect("valid"), 2),
             not_before: Time::MIN,
             not_after: Time::MAX,
         };

@@ -8,7 +8,7 @@ use axum::http::Uri;
 use interlock_client::v1::{self, Role};
 use interlock_client::view::HeldView;
 use interlock_i18n::{Message, msg};
-use interlock_record::{FeedId, FeedNumber};
+use interlock_record::FeedId;
 use interlock_rules::charter::Charter;
 use serde::Deserialize;
 
@@ -123,10 +123,7 @@ impl Row {
     ) -> Result<Self, Problem> {
         staff.require(&[Role::Govern])?;
         let member = member.parse().map_err(|_| Problem::NotFound)?;
-        let feed = FeedId {
-            member,
-            number: FeedNumber(*number),
-        };
+        let feed = FeedId::new(member, *number);
         let client = &staff.client;
         let (record, charters) = tokio::try_join!(
             client.held_record(feed, *sequence),

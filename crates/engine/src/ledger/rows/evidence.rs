@@ -58,10 +58,7 @@ impl StatementRow {
 
     /// The feed in which it stands.
     pub const fn feed_id(&self) -> FeedId {
-        FeedId {
-            member: self.position.member,
-            number: self.position.feed,
-        }
+        self.position.feed_id()
     }
 
     /// Decodes the statement. It was checked under the charter's rules before it was stored.

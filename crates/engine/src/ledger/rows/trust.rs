@@ -1,6 +1,6 @@
 //! Rows about charters, what members have seen, and content that is missing.
 
-use interlock_record::{FeedId, FeedNumber, MemberId};
+use interlock_record::{FeedId, MemberId};
 use prost::Message;
 
 /// A charter version and who signed it.
@@ -90,10 +90,7 @@ pub struct SeenMark {
 impl SeenMark {
     /// The feed in which `member` named this head.
     pub(crate) const fn source_feed(&self, member: MemberId) -> FeedId {
-        FeedId {
-            member,
-            number: FeedNumber(self.source),
-        }
+        FeedId::new(member, self.source)
     }
 }
 

@@ -349,10 +349,7 @@ impl Needed {
                 needed.targets.insert(*id);
             }
             if needed.targets.contains(id) {
-                let feed = FeedId {
-                    member: position.member,
-                    number: position.feed,
-                };
+                let feed = position.feed_id();
                 needed.records.insert((feed, position.sequence));
             }
         }

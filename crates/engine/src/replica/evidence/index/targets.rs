@@ -40,10 +40,7 @@ pub(crate) struct Target {
 
 impl Target {
     pub(crate) const fn feed(&self) -> FeedId {
-        FeedId {
-            member: self.position.member,
-            number: self.position.feed,
-        }
+        self.position.feed_id()
     }
 }
 
@@ -66,10 +63,7 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
     let (kind, subject) = if let Some(statement) = entry.statement() {
         of_content(statement, position, &value)
     } else {
-        let feed = FeedId {
-            member: position.member,
-            number: position.feed,
-        };
+        let feed = position.feed_id();
         let hole = hole_key(feed, position.sequence, position.index);
         let is_missing = row::<MissingContentRow>(ledger, &hole)?.is_some();
         let kind = if is_missing {

@@ -7,8 +7,7 @@
 use std::collections::BTreeMap;
 
 use interlock_record::{
-    CureKind, FeedId, FeedNumber, Reason, Recall, Statement, StatementId, Time, WithdrawCause,
-    statement_id,
+    CureKind, FeedId, Reason, Recall, Statement, StatementId, Time, WithdrawCause, statement_id,
 };
 use interlock_types::loss::LossRow;
 
@@ -307,15 +306,7 @@ impl EvidenceReader<'_> {
     /// The records that peers have returned, if their feed is known.
     fn returned(self) -> Result<Option<(FeedId, ReturnedRow)>, LedgerError> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        Ok(returned.and_then(|it| {
-            Some((
-                FeedId {
-                    member: self.member,
-                    number: FeedNumber(it.feed?),
-                },
-                it,
-            ))
-        }))
+        Ok(returned.and_then(|it| Some((FeedId::new(self.member, it.feed?), it))))
     }
 
     /// Whether a statement is a repayment or a sale that ends the latest flag of a loan.

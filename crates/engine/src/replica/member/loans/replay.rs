@@ -5,7 +5,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_record::{FeedId, FeedNumber, MemberId, SigningKey, SubjectTag, Time};
+use interlock_record::{FeedId, MemberId, SigningKey, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_rules::evidence::assemble;
 use interlock_rules::policy::Schedule;
@@ -143,10 +143,7 @@ impl Lender {
         key: &Arc<SigningKey>,
     ) -> Result<Self, LedgerError> {
         let ledger = MemoryLedger::default();
-        let feed = FeedId {
-            member,
-            number: FeedNumber(1),
-        };
+        let feed = FeedId::new(member, 1);
         let mut feeds = Feeds::read(&ledger, feed, charters.clone(), Vec::new())?;
         feeds.clock.switch_off();
         feeds.clock.is_start_forced = true;

@@ -1,6 +1,6 @@
 //! Undoes imports, one page in each tick. Each pass finds what is left, so a restart loses nothing.
 
-use interlock_record::{Entry, FeedId, FeedNumber, Statement, Time, WithdrawCause, statement_id};
+use interlock_record::{Entry, FeedId, Statement, Time, WithdrawCause, statement_id};
 use interlock_types::effects::ImportKind;
 
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
@@ -75,10 +75,7 @@ impl EvidenceReader<'_> {
         };
         page.next = Some(number_key(index + 1));
 
-        let feed = FeedId {
-            member: self.member,
-            number: FeedNumber(place.feed),
-        };
+        let feed = FeedId::new(self.member, place.feed);
         let Some(row) = record_at(self.ledger, feed, place.sequence)? else {
             return Ok(page);
         };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_record::{Digest, FeedId, FeedNumber, MemberId, PublicKey, Signature, Span, Time};
+use interlock_record::{Digest, FeedId, MemberId, PublicKey, Signature, Span, Time};
 use interlock_rules::charter::{
     BadCharter, CharterSignature, Charters, NotASuccessor, Role, SignedCharter, UnreadableCharter,
 };
@@ -129,10 +129,7 @@ impl Feeds {
                 let code = error.code();
                 let detail = error.to_string();
                 // The peer itself is to blame: it should have checked the document.
-                let feed = FeedId {
-                    member: from,
-                    number: FeedNumber(0),
-                };
+                let feed = FeedId::new(from, 0);
                 work.effects.push(Effect::Refuse {
                     peer: from,
                     feed,

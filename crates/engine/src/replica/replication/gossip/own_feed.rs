@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_record::{FeedId, FeedNumber, MemberId, SignedHeader, Span, Time, VerifiedHeader};
+use interlock_record::{FeedId, MemberId, SignedHeader, Span, Time, VerifiedHeader};
 use interlock_rules::charter::Charters;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
@@ -105,14 +105,8 @@ impl Gossip {
 
 /// The feeds of a member that have records, each with the sequence number of its head.
 fn feeds_of(member: MemberId, heads: &Heads) -> impl Iterator<Item = (FeedId, u64)> {
-    let from = FeedId {
-        member,
-        number: FeedNumber(0),
-    };
-    let to = FeedId {
-        member,
-        number: FeedNumber(u32::MAX),
-    };
+    let from = FeedId::new(member, 0);
+    let to = FeedId::new(member, u32::MAX);
     heads
         .all()
         .range(from..=to)

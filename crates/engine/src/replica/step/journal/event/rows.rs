@@ -1,8 +1,6 @@
 //! Encoding journal events as rows, and decoding them.
 
-use interlock_record::{
-    Digest, FeedId, FeedNumber, MemberId, RecordId, StatementId, SubjectTag, Time,
-};
+use interlock_record::{Digest, FeedId, MemberId, RecordId, StatementId, SubjectTag, Time};
 use interlock_types::claims::{MissingHead, SignedHead};
 
 use crate::ledger::LedgerError;
@@ -282,10 +280,7 @@ fn given_up(row: &JournalRow) -> Option<MissingHead> {
 fn read(row: &JournalRow) -> Option<JournalEvent> {
     let feed = || {
         let member: MemberId = row.member.parse().ok()?;
-        Some(FeedId {
-            member,
-            number: FeedNumber(row.feed),
-        })
+        Some(FeedId::new(member, row.feed))
     };
     let id = || StatementId::from_slice(&row.statement);
     let sequence = row.sequence;

@@ -37,7 +37,7 @@ pub fn restored(
         backup: vec![1; 32],
         ..RestoreRow::default()
     };
-    draft.put(MetaKey::Restore.bytes().to_vec(), &marker);
+    draft.put(MetaKey::Restore.bytes(), &marker);
     let changes = draft.into_changes();
     let mut copy = ledger.clone();
     copy.commit(&changes);

@@ -30,7 +30,7 @@ pub fn append<L: Ledger>(
     acknowledge_loss(ledger, &commit, acknowledged);
 
     let mut draft = Draft::new(ledger);
-    draft.remove(Column::Meta, MetaKey::Returned.bytes().to_vec());
+    draft.remove(Column::Meta, MetaKey::Returned.bytes());
     let mut ids = Vec::new();
     for (index, statement) in (0..).zip(statements) {
         let id = statement_id(&record.id(), index);
@@ -104,7 +104,7 @@ fn acknowledge_loss<L: Ledger>(
     let earlier = std::mem::replace(&mut counters.loss_acknowledged_at, at);
 
     let mut draft = Draft::new(ledger);
-    draft.put(key.to_vec(), &counters);
+    draft.put(key, &counters);
     let changes = draft.into_changes();
     commit(ledger, &changes);
     earlier

@@ -341,7 +341,7 @@ async fn a_store_of_a_newer_program_is_refused_and_left_alone() {
     let acme = &consortium.nodes[0];
     let store = Store::open(&acme.path("data"), [7; 8]).expect("a new store");
     let mut draft = Draft::new(&store);
-    draft.put(MetaKey::Format.bytes().to_vec(), &Newer);
+    draft.put(MetaKey::Format.bytes(), &Newer);
     let changes = draft.into_changes();
     store.commit(&changes).expect("it is ours");
     drop(store);

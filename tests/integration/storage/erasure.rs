@@ -98,7 +98,7 @@ impl Member {
         let id = statement_id(&record.id(), 0);
         record.erase(0);
         row.record = record.signed().encode();
-        draft.put(key.clone(), &row);
+        draft.put(&key, &row);
         let removed = draft
             .remove_evidence(SUBJECT, (record.position(0), id))
             .expect("it reads");
@@ -286,7 +286,7 @@ async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
             target_key(statement_id(&record.id(), 0), 1, 0),
         );
         draft.put(
-            MetaKey::Destroying.bytes().to_vec(),
+            MetaKey::Destroying.bytes(),
             &DestroyingRow {
                 number: 1,
                 is_queued: false,

@@ -18,10 +18,6 @@ pub struct Draft<'a> {
     pub(crate) audit_context: AuditFacts,
 }
 
-#[expect(
-    clippy::needless_pass_by_value,
-    reason = "callers build a key for each write"
-)]
 impl<'a> Draft<'a> {
     /// A draft without changes.
     pub fn new(ledger: &'a dyn Ledger) -> Self {
@@ -57,46 +53,47 @@ impl<'a> Draft<'a> {
     }
 
     /// Writes a row.
-    pub fn put<R: StoredRow>(&mut self, key: Vec<u8>, row: &R) {
-        self.changes.set(R::COLUMN, &key, Some(row.encode()));
+    pub fn put<R: StoredRow>(&mut self, key: impl AsRef<[u8]>, row: &R) {
+        self.changes
+            .set(R::COLUMN, key.as_ref(), Some(row.encode()));
     }
 
     /// Writes a row, unless the ledger has the same bytes already.
     pub(crate) fn put_if_changed<R: StoredRow>(
         &mut self,
-        key: Vec<u8>,
+        key: impl AsRef<[u8]>,
         row: &R,
     ) -> Result<(), LedgerError> {
         let bytes = row.encode();
-        if self.get(R::COLUMN, &key)?.as_ref() != Some(&bytes) {
+        if self.get(R::COLUMN, key.as_ref())?.as_ref() != Some(&bytes) {
             self.put_bytes(R::COLUMN, key, bytes);
         }
         Ok(())
     }
 
     /// Writes a row that has only a key.
-    pub fn put_key(&mut self, column: Column, key: Vec<u8>) {
-        self.changes.set(column, &key, Some(Vec::new()));
+    pub fn put_key(&mut self, column: Column, key: impl AsRef<[u8]>) {
+        self.changes.set(column, key.as_ref(), Some(Vec::new()));
     }
 
     /// Writes a row that has only a subject.
-    pub fn put_subject(&mut self, column: Column, key: Vec<u8>, subject: SubjectTag) {
+    pub fn put_subject(&mut self, column: Column, key: impl AsRef<[u8]>, subject: SubjectTag) {
         self.put_bytes(column, key, subject.0.to_vec());
     }
 
     /// Writes a row's bytes.
-    pub fn put_bytes(&mut self, column: Column, key: Vec<u8>, value: Vec<u8>) {
-        self.changes.set(column, &key, Some(value));
+    pub fn put_bytes(&mut self, column: Column, key: impl AsRef<[u8]>, value: Vec<u8>) {
+        self.changes.set(column, key.as_ref(), Some(value));
     }
 
     /// Writes a statement into a column of statements.
-    pub fn put_statement(&mut self, column: Column, key: Vec<u8>, row: &StatementRow) {
-        self.changes.set(column, &key, Some(row.to_bytes()));
+    pub fn put_statement(&mut self, column: Column, key: impl AsRef<[u8]>, row: &StatementRow) {
+        self.changes.set(column, key.as_ref(), Some(row.to_bytes()));
     }
 
     /// Removes a row.
-    pub fn remove(&mut self, column: Column, key: Vec<u8>) {
-        self.changes.set(column, &key, None);
+    pub fn remove(&mut self, column: Column, key: impl AsRef<[u8]>) {
+        self.changes.set(column, key.as_ref(), None);
     }
 
     /// Reads a row.

@@ -101,7 +101,7 @@ impl Draft<'_> {
             self.divide(subject, &head, &statements)?;
         } else {
             head.extend(statements);
-            self.put_bytes(Column::Evidence, subject.0.to_vec(), head);
+            self.put_bytes(Column::Evidence, subject.0, head);
         }
         Ok(Some(if is_large {
             EvidenceSize::Large
@@ -129,7 +129,7 @@ impl Draft<'_> {
         let mut first = vec![DIVIDED];
         first.extend(next.to_be_bytes());
         first.extend(EvidenceRow::bytes_of(&latest, subject));
-        self.put_bytes(Column::Evidence, subject.0.to_vec(), first);
+        self.put_bytes(Column::Evidence, subject.0, first);
         Ok(())
     }
 
@@ -187,10 +187,10 @@ impl Draft<'_> {
             bytes.truncate(head_bytes(&bytes));
             bytes.extend(EvidenceRow::bytes_of(&statements, subject));
             if bytes.is_empty() && key.len() == subject.as_bytes().len() {
-                self.remove(Column::Evidence, key.clone());
+                self.remove(Column::Evidence, &key);
             } else {
                 // An empty part stays: its old versions on the disk are found by its key.
-                self.put_bytes(Column::Evidence, key.clone(), bytes);
+                self.put_bytes(Column::Evidence, &key, bytes);
             }
             changed.push(key);
         }

@@ -154,10 +154,10 @@ mod tests {
     fn step(ledger: &dyn Ledger, put: &[&[u8]], removed: &[&[u8]]) -> Arc<Changes> {
         let mut draft = Draft::new(ledger);
         for key in put {
-            draft.put_key(Column::Timers, key.to_vec());
+            draft.put_key(Column::Timers, key);
         }
         for key in removed {
-            draft.remove(Column::Timers, key.to_vec());
+            draft.remove(Column::Timers, key);
         }
         Arc::new(draft.into_changes())
     }

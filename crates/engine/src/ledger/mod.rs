@@ -289,7 +289,7 @@ mod tests {
         let mut draft = Draft::new(&ledger);
         let keys: [&[u8]; 6] = [&[], &[7], &[7, 0], &[7, 255, 255, 1], &[8], &[255, 255, 3]];
         for key in keys {
-            draft.put_key(Column::Timers, key.to_vec());
+            draft.put_key(Column::Timers, key);
         }
         let changes = draft.into_changes();
         ledger.commit(&changes);

@@ -95,7 +95,7 @@ pub fn append_audit(
         hash: sealed.hash.0.to_vec(),
     };
     draft.put(number_key(row.number), &sealed);
-    draft.put(key.to_vec(), &head);
+    draft.put(key, &head);
     Ok(row.number)
 }
 

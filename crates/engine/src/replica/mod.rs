@@ -400,7 +400,7 @@ impl Replica {
                 work.events
                     .push(JournalEvent::BackupMade { backup, records });
                 work.draft.put(
-                    LastBackupRow::KEY.to_vec(),
+                    LastBackupRow::KEY,
                     &LastBackupRow {
                         made_at: work.now.micros(),
                     },
@@ -582,8 +582,7 @@ impl Replica {
         mut work: Work<'_>,
     ) -> (Changes, Vec<Effect>, Option<SignedHead>) {
         if self.counters != work.counters {
-            work.draft
-                .put(MetaKey::Counters.bytes().to_vec(), &work.counters);
+            work.draft.put(MetaKey::Counters.bytes(), &work.counters);
         }
         if self.decisions.counts != before {
             self.decisions.counts.write(&mut work.draft);

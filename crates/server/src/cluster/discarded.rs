@@ -259,7 +259,7 @@ impl Discarded {
             voided_records: known.voided_records,
         };
         let mut draft = Draft::new(store);
-        draft.put(MetaKey::Loss.bytes().to_vec(), &loss);
+        draft.put(MetaKey::Loss.bytes(), &loss);
         Ok(store.with_changes(draft.into_changes()))
     }
 

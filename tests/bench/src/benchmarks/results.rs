@@ -180,7 +180,7 @@ impl Loan {
             history,
             ..LoanRow::default()
         };
-        draft.put(key.clone(), &row);
+        draft.put(&key, &row);
 
         let at = granted_at.minus(Span::from_secs(60));
         let measure = if self.0.is_multiple_of(7) {

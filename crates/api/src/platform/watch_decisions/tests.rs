@@ -36,7 +36,7 @@ fn context(directory: &Path, subjects: usize) -> ReadContext {
     for subject in 0..subjects {
         let mut tag = [0; 32];
         tag[..8].copy_from_slice(&subject.to_be_bytes());
-        draft.put(tag.to_vec(), &decision);
+        draft.put(tag, &decision);
     }
     let changes = draft.into_changes();
     store.commit(&changes).expect("it is written");
@@ -195,7 +195,7 @@ async fn a_step_that_is_readable_waits_for_its_verdict() {
         journal: 1,
         ..CountersRow::default()
     };
-    draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+    draft.put(MetaKey::Counters.bytes(), &counters);
     context
         .store
         .commit(&draft.into_changes())

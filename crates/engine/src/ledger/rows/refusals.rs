@@ -154,9 +154,9 @@ impl RefusalsRow {
 
     pub(crate) fn store(&self, draft: &mut Draft<'_>) {
         if self.count() == 0 {
-            draft.remove(Column::Meta, Self::KEY.to_vec());
+            draft.remove(Column::Meta, Self::KEY);
         } else {
-            draft.put(Self::KEY.to_vec(), self);
+            draft.put(Self::KEY, self);
         }
     }
 }

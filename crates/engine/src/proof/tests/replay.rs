@@ -100,8 +100,8 @@ fn subjects_that_only_one_ledger_has_are_found_on_every_page() {
     let removed: Vec<_> = (0..SUBJECTS).step_by(11).map(subject).collect();
     tamper(&mut world, |draft| {
         for subject in &removed {
-            draft.remove(Column::Evidence, subject.0.to_vec());
-            draft.remove(Column::Decisions, subject.0.to_vec());
+            draft.remove(Column::Evidence, subject.0);
+            draft.remove(Column::Decisions, subject.0);
         }
     });
     let found = replay(&world.ledger);

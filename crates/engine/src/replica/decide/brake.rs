@@ -194,7 +194,7 @@ impl Brake {
                 self.row.engaged_at = None;
             }
         }
-        work.draft.put(MetaKey::Brake.bytes().to_vec(), &self.row);
+        work.draft.put(MetaKey::Brake.bytes(), &self.row);
     }
 
     /// Does to a subject what a person answered while it waited.

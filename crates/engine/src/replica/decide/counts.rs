@@ -30,7 +30,7 @@ impl MeasureCounts {
         let row = MeasureCountsRow {
             subjects: self.0.to_vec(),
         };
-        draft.put(MetaKey::MeasureCounts.bytes().to_vec(), &row);
+        draft.put(MetaKey::MeasureCounts.bytes(), &row);
     }
 
     /// Moves a subject from its old measure to its new one.

@@ -95,8 +95,7 @@ impl Decisions {
             digest: self.settings.digest().0.to_vec(),
             placeholders: placeholders.map(|it| it.0.to_vec()).collect(),
         };
-        work.draft
-            .put(MetaKey::LocalSettings.bytes().to_vec(), &stored);
+        work.draft.put(MetaKey::LocalSettings.bytes(), &stored);
 
         work.touched.append(&mut self.changed_placeholders);
         if std::mem::take(&mut self.settings_changed) {
@@ -218,9 +217,9 @@ impl Decisions {
             .count((subject, measure), (waited, waits(&local)), work);
         if before.as_ref() != Some(&local) {
             if local != LocalRow::default() {
-                work.draft.put(subject.0.to_vec(), &local);
+                work.draft.put(subject.0, &local);
             } else if before.is_some() {
-                work.draft.remove(Column::Local, subject.0.to_vec());
+                work.draft.remove(Column::Local, subject.0);
             }
         }
         Ok(LocalDecision {

@@ -116,7 +116,7 @@ pub(crate) fn change_customers(
 
     if changed.added + changed.changed + changed.removed > 0 || decisions.customers != counts {
         work.draft
-            .put(MetaKey::Customers.bytes().to_vec(), &decisions.customers);
+            .put(MetaKey::Customers.bytes(), &decisions.customers);
     }
     match (had_some, decisions.has_customers()) {
         // From now on the queue is for those who have something to do with this member.

@@ -130,7 +130,7 @@ impl StoredMailbox {
             signature: Some((&it.signature).into()),
         });
         work.draft.put(
-            KEY.to_vec(),
+            KEY,
             &MailboxRow {
                 drafts: drafts.collect(),
                 votes: votes.collect(),

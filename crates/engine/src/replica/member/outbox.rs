@@ -84,7 +84,7 @@ pub(super) fn update_outbox(
 ) -> Result<(), LedgerError> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     change(&mut outbox);
-    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    work.draft.put(OutboxRow::KEY, &outbox);
     Ok(())
 }
 
@@ -156,7 +156,7 @@ pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(),
         OutboxItem::key(outbox.last),
         &write.into_row(work.now.micros()),
     );
-    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    work.draft.put(OutboxRow::KEY, &outbox);
     Ok(())
 }
 
@@ -184,7 +184,7 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
         }
     }
 
-    work.draft.put(OutboxRow::KEY.to_vec(), &outbox);
+    work.draft.put(OutboxRow::KEY, &outbox);
     Ok(undone)
 }
 
@@ -205,7 +205,7 @@ fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>, LedgerErr
     if has_tags {
         purge(Column::Meta, key, work);
     }
-    work.draft.remove(Column::Meta, key.to_vec());
+    work.draft.remove(Column::Meta, key);
     Ok(Some(item))
 }
 

@@ -57,9 +57,9 @@ impl Work<'_> {
     /// Stores a tag's local state, or removes its row if the state is empty.
     pub(super) fn store_local(&mut self, tag: SubjectTag, local: &LocalRow) {
         if *local == LocalRow::default() {
-            self.draft.remove(Column::Local, tag.0.to_vec());
+            self.draft.remove(Column::Local, tag.0);
         } else {
-            self.draft.put(tag.0.to_vec(), local);
+            self.draft.put(tag.0, local);
         }
     }
 

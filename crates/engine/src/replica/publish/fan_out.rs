@@ -198,7 +198,7 @@ impl FanOut {
             let mut local = draft.row::<LocalRow>(tag.as_bytes())?.unwrap_or_default();
             if !local.case_links.contains(&link) {
                 local.case_links.push(link);
-                draft.put(tag.0.to_vec(), &local);
+                draft.put(tag.0, &local);
             }
         }
         Ok(())

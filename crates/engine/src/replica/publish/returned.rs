@@ -94,7 +94,7 @@ impl ReturnedRecords {
             feed,
             latest_from,
         };
-        work.draft.put(MetaKey::Returned.bytes().to_vec(), &range);
+        work.draft.put(MetaKey::Returned.bytes(), &range);
         self.range = Some(range);
         self.statements = None;
     }

@@ -169,7 +169,7 @@ impl Publisher {
                             id: id.0.to_vec(),
                             member: from.to_string(),
                         };
-                        work.draft.put(MetaKey::ShownHead.bytes().to_vec(), &row);
+                        work.draft.put(MetaKey::ShownHead.bytes(), &row);
                         work.signed = Some(head);
                     }
                 }

@@ -128,7 +128,7 @@ impl Publisher {
 
             work.draft.put(key, &local);
             work.draft
-                .put_subject(Column::Simulated, id.0.to_vec(), flag.subject);
+                .put_subject(Column::Simulated, id.0, flag.subject);
             work.touched.insert(flag.subject);
             work.events
                 .push(JournalEvent::Local(LocalEvent::SimulatedFlag {

@@ -52,7 +52,7 @@ impl Loss {
             committed_at: loss.committed_at.and_then(Time::from_micros),
         });
         loss.journaled = true;
-        work.draft.put(MetaKey::Loss.bytes().to_vec(), loss);
+        work.draft.put(MetaKey::Loss.bytes(), loss);
     }
 
     /// Peers have returned own records that the ledger lacked, so it is an old copy or replaces a lost one.
@@ -94,7 +94,7 @@ impl Loss {
         if let Some(seed) = seed {
             let id = seed.bytes::<STORE_ID_BYTES>().to_vec();
             work.draft
-                .put_bytes(Column::Meta, MetaKey::StoreId.bytes().to_vec(), id);
+                .put_bytes(Column::Meta, MetaKey::StoreId.bytes(), id);
         }
         self.restart_timeouts(work)?;
         self.journal(work);
@@ -146,8 +146,7 @@ impl Loss {
         if self.0.take().is_some() {
             work.events.push(JournalEvent::LossAcknowledged { reason });
             work.counters.loss_acknowledged_at = Some(work.now.micros());
-            work.draft
-                .remove(Column::Meta, MetaKey::Loss.bytes().to_vec());
+            work.draft.remove(Column::Meta, MetaKey::Loss.bytes());
         }
     }
 }

@@ -69,7 +69,7 @@ pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<()
     if !all.is_for(cause) {
         all.causes.push(cause as u32);
     }
-    work.draft.put(MetaKey::Revisit.bytes().to_vec(), &all);
+    work.draft.put(MetaKey::Revisit.bytes(), &all);
     work.revisits = true;
     Ok(())
 }

@@ -70,6 +70,6 @@ pub(crate) fn remember(
             unknown: published.unknown.clone(),
             ..RequestRow::default()
         };
-        draft.put(request.stored_key().into(), &row);
+        draft.put(request.stored_key(), &row);
     }
 }

@@ -178,7 +178,7 @@ impl<'a> Work<'a> {
 
     /// Has a subject evaluated again, in this step or a later one.
     pub(crate) fn revisit(&mut self, subject: SubjectTag) {
-        self.draft.put_key(Column::Revisits, subject.0.to_vec());
+        self.draft.put_key(Column::Revisits, subject.0);
         self.revisits = true;
     }
 

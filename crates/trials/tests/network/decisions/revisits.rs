@@ -348,7 +348,7 @@ fn whoever_comes_in_meanwhile_is_decided_too_and_holds_nobody_up() {
 fn what_an_earlier_program_left_half_done_is_gone_on_with() {
     let write = |lone: &mut Lone, row: &RevisitRow| {
         let mut draft = Draft::new(&lone.ledger);
-        draft.put(MetaKey::Revisit.bytes().to_vec(), row);
+        draft.put(MetaKey::Revisit.bytes(), row);
         let changes = draft.into_changes();
         lone.ledger.commit(&changes);
     };
@@ -395,7 +395,7 @@ fn what_an_earlier_program_left_half_done_is_gone_on_with() {
         placeholders: Vec::new(),
         digest: vec![0; 32],
     };
-    draft.put(MetaKey::LocalSettings.bytes().to_vec(), &under_way);
+    draft.put(MetaKey::LocalSettings.bytes(), &under_way);
     let changes = draft.into_changes();
     lone.ledger.commit(&changes);
     lone.replica = open(&lone, &LocalSettings::default());

@@ -33,7 +33,7 @@ fn restored(lost: &Lender, settings: LoanSettings) -> Lender {
     }]);
     let mut draft = Draft::new(&lender.lone.ledger);
     draft.put(
-        MetaKey::Loss.bytes().to_vec(),
+        MetaKey::Loss.bytes(),
         &LossRow {
             journaled: true,
             ..LossRow::of_restore(day(0).micros(), day(21).micros())
@@ -297,7 +297,7 @@ fn an_undo_takes_over_a_resent_repeat_only_if_its_import_was_complete() {
         );
         let loss = LossRow::of_restore(day(0).micros(), day(21).micros());
         draft.put(
-            MetaKey::Loss.bytes().to_vec(),
+            MetaKey::Loss.bytes(),
             &LossRow {
                 degrades: true,
                 ..loss

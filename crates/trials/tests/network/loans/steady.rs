@@ -381,7 +381,7 @@ fn backends_imports_and_previews_take_the_shortcut_after_each_other() {
 fn a_restore_or_a_void_feed_makes_the_next_report_take_the_full_path() {
     let restore: fn(&mut Draft<'_>) = |draft| {
         // Any other bytes serve as a new id.
-        draft.put_subject(Column::Meta, MetaKey::StoreId.bytes().to_vec(), subject(7));
+        draft.put_subject(Column::Meta, MetaKey::StoreId.bytes(), subject(7));
     };
     let void: fn(&mut Draft<'_>) = |draft| {
         let (key, head) = draft.prefix(Column::Heads, &[]).expect("memory").remove(0);

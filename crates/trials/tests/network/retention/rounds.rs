@@ -243,7 +243,7 @@ fn a_mark_without_an_index_is_taken_over_and_cleared() {
         open: vec![3, 5],
         ..RetentionRow::default()
     };
-    world.restart_after(|draft| draft.put(key.clone(), &unindexed));
+    world.restart_after(|draft| draft.put(&key, &unindexed));
     let (over, marks) = round(
         &world.lone.ledger,
         &world.lone.replica,

@@ -74,7 +74,7 @@ fn split_batches(lone: &mut Lone) {
 
     for (key, value) in lone.ledger.all(Column::Timers).expect("memory") {
         let due = timer_due(&key).expect("a time");
-        draft.remove(Column::Timers, key.clone());
+        draft.remove(Column::Timers, &key);
         for subject in timer_subjects(&key, &value) {
             draft.put_key(Column::Timers, timer_key(due, subject));
         }
@@ -97,7 +97,7 @@ fn the_first_step_sets_the_bits_of_all_row_forms_and_keeps_the_others() {
     // Loans, a replicated store and compact rows; then every bit.
     for (stored, expected) in [(2 + 32 + 64 + 256, 3_473 + 32 + 64), (4_097, 4_097)] {
         let mut draft = Draft::new(&lone.ledger);
-        draft.put(MetaKey::Format.bytes().to_vec(), &Format(stored));
+        draft.put(MetaKey::Format.bytes(), &Format(stored));
         let changes = draft.into_changes();
         lone.ledger.commit(&changes);
         lone.reopen();

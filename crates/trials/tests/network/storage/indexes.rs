@@ -77,7 +77,7 @@ fn erasures_that_the_index_lacks_are_indexed_in_bounded_steps() {
         .expect("memory");
     let done = [PENDING_ERASURES, &id(&world.record(1), 0).0].concat();
     world.restart_after(|draft| {
-        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+        draft.put(MetaKey::Counters.bytes(), &counters);
         for (key, _) in index {
             draft.remove(Column::Meta, key);
         }
@@ -146,7 +146,7 @@ fn held_records_are_found_without_reading_the_log_and_a_missing_index_is_rebuilt
         .prefix(Column::Meta, b"held/")
         .expect("memory");
     world.restart_after(|draft| {
-        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+        draft.put(MetaKey::Counters.bytes(), &counters);
         for (key, _) in index {
             draft.remove(Column::Meta, key);
         }

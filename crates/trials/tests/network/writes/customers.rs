@@ -317,7 +317,7 @@ fn after_a_conflict_a_start_restores_the_counts_that_the_stored_row_lacks() {
     let counts = lone.replica.customers().clone();
     let mut draft = Draft::new(&lone.ledger);
     draft.put(
-        MetaKey::Customers.bytes().to_vec(),
+        MetaKey::Customers.bytes(),
         &CustomerCountsRow {
             cohorts: Vec::new(),
             ..counts.clone()

@@ -427,7 +427,7 @@ fn a_dispute_whose_answer_a_restore_may_have_lost_waits_three_more_days() {
         .expect("it waits");
     let mut draft = Draft::new(&lender.lone.ledger);
     draft.put(
-        MetaKey::Loss.bytes().to_vec(),
+        MetaKey::Loss.bytes(),
         &LossRow {
             restored: true,
             ..LossRow::default()

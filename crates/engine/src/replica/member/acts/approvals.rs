@@ -174,7 +174,7 @@ pub(crate) fn remember_unapproved(
         unapproved: Some(unapproved),
         ..RequestRow::default()
     };
-    work.draft.put(request.stored_key().into(), &stored);
+    work.draft.put(request.stored_key(), &stored);
 }
 
 /// The answer to a retry of a write that has not been approved.
@@ -382,7 +382,7 @@ fn update_request(
     };
     let stored = work.draft.row::<RequestRow>(key.as_bytes())?;
     if let Some(unapproved) = stored.and_then(|stored| stored.unapproved) {
-        work.draft.put(key.as_bytes().to_vec(), &answer(unapproved));
+        work.draft.put(key, &answer(unapproved));
     }
     Ok(())
 }

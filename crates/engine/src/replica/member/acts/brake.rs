@@ -57,8 +57,7 @@ pub(crate) fn answer_brake(
         why: person.why().to_owned(),
         audit,
     });
-    work.draft
-        .put(MetaKey::Brake.bytes().to_vec(), &decisions.brake.row);
+    work.draft.put(MetaKey::Brake.bytes(), &decisions.brake.row);
 
     let act = if lets_through {
         "BRAKE_LET_THROUGH"

@@ -463,7 +463,7 @@ pub(super) fn reassess(
                 counted,
                 ..row.clone()
             };
-            work.draft.put(key.clone(), &row);
+            work.draft.put(&key, &row);
             enqueue(QueuedWrite::loan(key), work)?;
         }
     }

@@ -106,7 +106,7 @@ pub(crate) fn list_conceded_loans(
             && !row.is_listed
         {
             row.is_listed = true;
-            work.draft.put(key.clone(), &row);
+            work.draft.put(&key, &row);
             LoanIndex::Disputed.update(&key, false, &row, work)?;
         }
     }

@@ -102,7 +102,7 @@ fn update_row(
     let listed_at = row.list.as_ref().map(|it| it.edition.as_of);
     row.absence
         .take_if(|it| !it.has_ended && Some(it.since) <= listed_at);
-    work.draft.put(key.clone(), &row);
+    work.draft.put(&key, &row);
     LoanIndex::Absent.update(&key, was_indexed, &row, work)
 }
 

@@ -527,7 +527,7 @@ impl PlanExecutor<'_, '_> {
         waiting::enqueue(&key, &row, self.work);
 
         row.pack();
-        self.work.draft.put(key.clone(), &row);
+        self.work.draft.put(&key, &row);
         for index in [LoanIndex::Disputed, LoanIndex::Absent] {
             index.update(&key, index.contains(&loan.stored), &row, self.work)?;
         }

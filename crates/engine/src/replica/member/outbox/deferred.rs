@@ -84,7 +84,7 @@ pub(super) fn store(number: u64, write: QueuedWrite, work: &mut Work<'_>) {
     }
     let is_dated = matches!(write, QueuedWrite::Update(_) | QueuedWrite::Loan(_));
     let queued_at = if is_dated { work.now.micros() } else { 0 };
-    work.draft.put_key(Column::Meta, ITEMS.to_vec());
+    work.draft.put_key(Column::Meta, ITEMS);
     work.draft.put(key, &write.into_row(queued_at));
 }
 
@@ -248,7 +248,7 @@ impl DeferredItems {
             }
 
             if self.from.is_none() && is_replaying(&work.draft)? {
-                work.draft.remove(Column::Meta, ITEMS.to_vec());
+                work.draft.remove(Column::Meta, ITEMS);
             }
         }
         Ok(())

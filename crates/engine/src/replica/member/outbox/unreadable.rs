@@ -23,7 +23,7 @@ pub(crate) fn set_aside(key: &[u8], work: &mut Work<'_>) -> Result<(), LedgerErr
     if let Some(bytes) = work.draft.get(Column::Meta, key)? {
         work.draft
             .put_bytes(Column::Meta, key_at(work.now, key), bytes);
-        work.draft.remove(Column::Meta, key.to_vec());
+        work.draft.remove(Column::Meta, key);
         purge(Column::Meta, key, work);
     }
     Ok(())

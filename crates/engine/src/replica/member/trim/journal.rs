@@ -85,7 +85,7 @@ impl JournalTrim {
         }
 
         if floor != before {
-            work.draft.put(key.to_vec(), &floor);
+            work.draft.put(key, &floor);
         }
         Ok(true)
     }

@@ -327,9 +327,7 @@ impl WriteExecutor<'_, '_> {
         context.effect.get_or_insert(trial.count.effect.people);
 
         // With this row, the write would count as a retry. It is stored again if the write fails.
-        self.work
-            .draft
-            .remove(Column::Requests, row.request_key.clone().into());
+        self.work.draft.remove(Column::Requests, &row.request_key);
         let result = self.apply(change, &requester, Some(request.clone()))?;
         self.work.draft.audit_context = outer;
 

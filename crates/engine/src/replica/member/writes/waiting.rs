@@ -99,11 +99,11 @@ impl WriteExecutor<'_, '_> {
                 return Ok(true);
             }
             if let Some(next) = next {
-                self.work.draft.put_bytes(Column::Meta, task.to_vec(), next);
+                self.work.draft.put_bytes(Column::Meta, task, next);
                 return Ok(true);
             }
         }
-        self.work.draft.remove(Column::Meta, task.to_vec());
+        self.work.draft.remove(Column::Meta, task);
         Ok(false)
     }
 

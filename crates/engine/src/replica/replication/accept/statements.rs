@@ -297,7 +297,7 @@ fn add_target(
         return Ok(());
     };
 
-    work.draft.remove(Column::Awaited, accepted.id.0.to_vec());
+    work.draft.remove(Column::Awaited, accepted.id.0);
     for row in AwaitedRow::decode(awaited)?.by {
         // A dispute that waited for it now has a subject.
         if let Some(dispute) = target(&work.draft, row.id)?
@@ -364,7 +364,7 @@ fn add_reference(
                 .row::<AwaitedRow>(named.as_bytes())?
                 .unwrap_or_default();
             awaited.by.push(accepted.row.clone());
-            work.draft.put(named.0.to_vec(), &awaited);
+            work.draft.put(named.0, &awaited);
             Ok(None)
         }
         // The target is none of these: the statement is inert.

@@ -67,7 +67,7 @@ pub(super) fn destroy(
     if !matches!(target.kind, TargetKind::Flag | TargetKind::Cure) {
         // It may be a dispute, whose target row has the subject.
         purge(Column::Targets, &target.key, work);
-        work.draft.put_key(Column::Targets, target.key.clone());
+        work.draft.put_key(Column::Targets, &target.key);
         purge(Column::DisputeDays, &dispute_day_key(position), work);
         remove_existing(Column::DisputeDays, dispute_day_key(position), work)?;
     }
@@ -130,7 +130,7 @@ fn remove_journaled_subject(
                 return Ok(None);
             }
             entry.subject.clear();
-            work.draft.put(key.clone(), &entry);
+            work.draft.put(&key, &entry);
             return Ok(Some(key.clone()));
         }
 

@@ -107,7 +107,7 @@ impl Hole {
             close_hole(hole_key(self.feed, self.sequence, self.index), work);
             // Nothing will ever give a meaning to what refers to it.
             if work.draft.get(Column::Awaited, &id.0)?.is_some() {
-                work.draft.remove(Column::Awaited, id.0.to_vec());
+                work.draft.remove(Column::Awaited, id.0);
             }
         }
         Ok(is_destroyed)

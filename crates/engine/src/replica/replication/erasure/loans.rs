@@ -83,7 +83,7 @@ impl LoanExpiry {
             }
             if row.drop_expired_states(retention, now) {
                 work.rematch.insert_loan(&row);
-                work.draft.put(key.clone(), &row);
+                work.draft.put(&key, &row);
             }
         }
 
@@ -106,7 +106,7 @@ impl LoanExpiry {
 
 /// Removes a row, and has its content key and its old versions on disk destroyed.
 pub(crate) fn destroy_loan(key: &[u8], row: &LoanRow, work: &mut Work<'_>) {
-    work.draft.remove(Column::Retention, key.to_vec());
+    work.draft.remove(Column::Retention, key);
     purge(Column::Retention, key, work);
     if let Some(id) = StatementId::from_slice(&row.content_id) {
         destroy_key(id, work);

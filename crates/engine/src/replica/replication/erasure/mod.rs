@@ -210,7 +210,7 @@ impl Erasures {
             if !by.is_empty() && by.into_iter().all(is_final) {
                 destroy::destroy(id, &target, work)?;
                 erasure.done = true;
-                work.draft.put(id.0.to_vec(), &erasure);
+                work.draft.put(id.0, &erasure);
                 self.pending.remove(id, work);
             }
         }

@@ -65,7 +65,7 @@ pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> 
     work.counters.destructions = number;
     let is_queued = earlier.is_none_or(|row| row.is_queued);
     work.draft.put(
-        MetaKey::Destroying.bytes().to_vec(),
+        MetaKey::Destroying.bytes(),
         &DestroyingRow { number, is_queued },
     );
     work.draft.put(
@@ -186,8 +186,7 @@ mod tests {
             is_queued: false,
         };
         step(&mut ledger, 0, |work| {
-            work.draft
-                .put(MetaKey::Destroying.bytes().to_vec(), &unqueued);
+            work.draft.put(MetaKey::Destroying.bytes(), &unqueued);
         });
         step(&mut ledger, 0, erase);
         assert!(has_unqueued_destruction(&ledger).unwrap());

@@ -49,7 +49,7 @@ impl ClockCheck {
                 journal,
                 jump: self.jump,
             };
-            draft.put(MetaKey::Clock.bytes().to_vec(), &row);
+            draft.put(MetaKey::Clock.bytes(), &row);
         }
     }
 

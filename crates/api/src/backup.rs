@@ -81,7 +81,7 @@ impl BackupService {
                     .block_on(self.write.submit(origin, noted))
                     .map(|()| {
                         Kind::Summary(v1::BackupSummary {
-                            sha256: made.digest.0.to_vec(),
+                            sha256: made.digest.to_vec(),
                             bytes: made.bytes,
                             records: made.records,
                             statements: made.statements,

@@ -329,7 +329,7 @@ impl GovernanceService {
                 signatures: signed.signatures.iter().map(Into::into).collect(),
                 document: signed.document.into_bytes(),
                 version: charter.version,
-                hash: charter.id().0.to_vec(),
+                hash: charter.id().to_vec(),
                 holds: charters
                     .chain()
                     .iter()

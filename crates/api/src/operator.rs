@@ -79,7 +79,7 @@ impl Operator for OperatorService {
             feed: self.feed.number.0,
             readiness: Some(self.readiness.verdict().into()),
             consortium_name: charters.newest().name.clone(),
-            consortium: charters.consortium().0.to_vec(),
+            consortium: charters.consortium().to_vec(),
             charter_version: charters.newest().version,
             version: env!("CARGO_PKG_VERSION").to_owned(),
             started_at: Some(timestamp(self.started_at)),
@@ -89,7 +89,7 @@ impl Operator for OperatorService {
             held_records: report.counters.held,
             equivocations: report.counters.equivocations,
             frontier: report.heads.iter().map(head).collect(),
-            frontier_digest: self.writer.freshness().frontier.0.to_vec(),
+            frontier_digest: self.writer.freshness().frontier.to_vec(),
             not_signing,
             not_signing_diagnostic,
             polls_signer: self.external_signer.is_some(),
@@ -332,7 +332,7 @@ fn missing_head(feed: FeedId, MissingHead { head, .. }: MissingHead) -> v1::Feed
         member: feed.member.to_string(),
         feed: feed.number.0,
         sequence: head.sequence,
-        head: head.id.0.to_vec(),
+        head: head.id.to_vec(),
         time: None,
     }
 }

@@ -168,7 +168,7 @@ impl ReadContext {
             if it.is_refused() || it.needs_caller() {
                 Vec::new()
             } else {
-                id.0.to_vec()
+                id.to_vec()
             }
         });
 

@@ -62,7 +62,7 @@ pub(crate) fn brief_freshness(fresh: &Freshness, readiness: v1::Readiness) -> v1
 pub(crate) fn full_freshness(brief: v1::Freshness, fresh: &Freshness, now: Time) -> v1::Freshness {
     v1::Freshness {
         as_of: Some(timestamp(now)),
-        frontier_digest: fresh.frontier.0.to_vec(),
+        frontier_digest: fresh.frontier.to_vec(),
         clock: brief.clock.or_else(|| Some(clock_status(&fresh.clock))),
         ..brief
     }
@@ -190,7 +190,7 @@ pub(crate) fn decision_as(
     };
 
     v1::SubjectDecision {
-        subject: subject.0.to_vec(),
+        subject: subject.to_vec(),
         consortium: (detail == Detail::Full).then(|| decision(consortium, at)),
         own: (detail == Detail::Full).then(|| decision(own, at)),
         apply: measure_number(applied.measure),
@@ -223,7 +223,7 @@ pub(crate) fn nobody(
         (None, None),
         at,
     );
-    let subject = tag.map_or_default(|tag| tag.0.to_vec());
+    let subject = tag.map_or_default(|tag| tag.to_vec());
     let (problem, problem_diagnostic) = sentence_and_code(problem);
     v1::SubjectDecision {
         subject,
@@ -262,7 +262,7 @@ pub(crate) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
 pub(crate) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
     v1::Ending {
         because: ended_because(cause).into(),
-        flag: flag.map_or_default(|flag| flag.0.to_vec()),
+        flag: flag.map_or_default(|flag| flag.to_vec()),
         since: since.map(timestamp),
         ..Default::default()
     }
@@ -336,9 +336,9 @@ pub(crate) fn flag_accounts(
             };
             let (account, scored) = accounts.next()?;
             Some(v1::FlagAccount {
-                statement: placed.id.0.to_vec(),
+                statement: placed.id.to_vec(),
                 issuer: placed.position.member.to_string(),
-                subject: flag.subject.0.to_vec(),
+                subject: flag.subject.to_vec(),
                 id_type: v1::IdType::from(flag.id_type).into(),
                 reason: v1::Reason::from(flag.reason).into(),
                 severity: v1::Severity::from(flag.severity).into(),
@@ -377,7 +377,7 @@ pub(crate) fn local_part(subject: SubjectTag, local: &LocalRow) -> v1::LocalPart
         running.map(move |row| local_act(kind, row))
     });
     v1::LocalPart {
-        subject: subject.0.to_vec(),
+        subject: subject.to_vec(),
         acts: acts.collect(),
         customers: local
             .customers

@@ -161,7 +161,7 @@ impl ReviewService {
             .iter()
             .find(|rows| rows.local.as_deref().is_some_and(LocalRow::has_acts));
         Ok(stored.map(|rows| v1::LocalPart {
-            subject: rows.tag.0.to_vec(),
+            subject: rows.tag.to_vec(),
             acts,
             customers: Vec::new(),
         }))
@@ -179,7 +179,7 @@ impl ReviewService {
         Ok(v1::ListAuditResponse {
             entries: self.audit_entries(from, limit)?,
             head_number: head.number,
-            head_hash: head.hash.0.to_vec(),
+            head_hash: head.hash.to_vec(),
         })
     }
 }
@@ -209,7 +209,7 @@ impl ReadContext {
 /// readers can see it.
 pub fn audit_entry(key: &[u8], value: &[u8]) -> v1::AuditEntry {
     let (hash, entry) = match <SealedRow as StoredRow>::decode(value) {
-        Ok(sealed) => (sealed.hash.0.to_vec(), sealed.entry),
+        Ok(sealed) => (sealed.hash.to_vec(), sealed.entry),
         Err(_) => (Vec::new(), value.to_vec()),
     };
     let row = <AuditRow as Message>::decode(entry.as_slice()).unwrap_or_default();

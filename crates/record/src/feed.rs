@@ -118,14 +118,14 @@ impl FeedHead {
     pub fn to_bytes(&self) -> Vec<u8> {
         proto::FeedHead {
             sequence: self.sequence,
-            id: self.id.map_or_default(|id| id.0.to_vec()),
+            id: self.id.map_or_default(|id| id.to_vec()),
             time: self.time.map(Time::micros),
             charter_version: self.charter_version,
             subtrees: self
                 .tree
                 .subtrees()
                 .iter()
-                .map(|root| root.0.to_vec())
+                .map(|root| root.to_vec())
                 .collect(),
         }
         .encode_to_vec()

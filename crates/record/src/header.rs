@@ -70,19 +70,19 @@ impl Header {
     fn to_proto(&self) -> proto::Header {
         proto::Header {
             version: self.version,
-            consortium: self.consortium.0.to_vec(),
+            consortium: self.consortium.to_vec(),
             member: self.feed.member.to_string(),
             feed: self.feed.number.0,
             sequence: self.sequence,
-            previous: self.previous.map_or_default(|id| id.0.to_vec()),
-            feed_root: self.feed_root.0.to_vec(),
+            previous: self.previous.map_or_default(|id| id.to_vec()),
+            feed_root: self.feed_root.to_vec(),
             time: self.time.micros(),
             charter_version: self.charter_version,
             tag_scheme: self.tag_scheme,
             pepper_epoch: self.pepper_epoch,
             statements: self.statements,
             flags: self.flags,
-            body_root: self.body_root.0.to_vec(),
+            body_root: self.body_root.to_vec(),
         }
     }
 

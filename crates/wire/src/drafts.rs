@@ -73,7 +73,7 @@ impl From<&DraftOffer> for peer::OfferDraftsRequest {
             .votes
             .iter()
             .map(|(draft, signature)| peer::DraftVote {
-                draft: draft.0.to_vec(),
+                draft: draft.to_vec(),
                 signature: Some(signature.into()),
             });
         Self {

@@ -25,7 +25,7 @@ impl From<&HeadClaim> for peer::Head {
             member: claim.feed.member.to_string(),
             feed: claim.feed.number.0,
             sequence: claim.sequence,
-            id: claim.id.0.to_vec(),
+            id: claim.id.to_vec(),
             header: Vec::new(),
             signature: Vec::new(),
         }
@@ -56,7 +56,7 @@ pub fn frontier_heads(
         let mut head = peer::Head::from(claim);
         if let Some(signed) = signed.get(&claim.feed) {
             head.header.clone_from(&signed.header);
-            head.signature = signed.signature.0.to_vec();
+            head.signature = signed.signature.to_vec();
         }
         head
     };
@@ -94,7 +94,7 @@ impl From<&RequestedRange> for peer::Range {
             first: range.first,
             last: range.last,
             head: range.head.map_or_default(|head| head.0.to_vec()),
-            last_id: missing.as_ref().map_or_default(|it| it.last_id.0.to_vec()),
+            last_id: missing.as_ref().map_or_default(|it| it.last_id.to_vec()),
             missing: statements.map(place).collect(),
         }
     }
@@ -197,7 +197,7 @@ impl From<&CharterSignature> for peer::CharterSignature {
             member: signature.member.to_string(),
             role: signature.role.name().to_owned(),
             key: signature.key.as_bytes().to_vec(),
-            signature: signature.signature.0.to_vec(),
+            signature: signature.signature.to_vec(),
         }
     }
 }

@@ -91,7 +91,7 @@ pub(super) fn keep_check(
         .tags()
         .filter(|it| row.subject != it.0);
     row.other_tags = others.map(|it| CheckRow::tag_prefix(&it.0)).collect();
-    row.application = id.0.to_vec();
+    row.application = id.to_vec();
 
     row.attributes = response
         .attributes
@@ -105,7 +105,7 @@ pub(super) fn keep_check(
     row.summary.is_simulated = node.settings.mode == Mode::Simulated;
 
     if application.is_drawdown() {
-        row.application = row.drawdown_id().0.to_vec();
+        row.application = row.drawdown_id().to_vec();
     }
     if application.is_drawdown() || application.has_only_unreadable_documents() {
         // Only applications of known people are compared with what this member would have decided alone.

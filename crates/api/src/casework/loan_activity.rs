@@ -47,7 +47,7 @@ impl CaseworkService {
             let all = known.ids.activities.iter().zip(&known.evidence.activities);
             for (id, activity) in all.filter(|(id, _)| own.iter().any(|it| it.id == **id)) {
                 found.push(v1::LoanActivity {
-                    id: id.0.to_vec(),
+                    id: id.to_vec(),
                     kind: v1::ActivityKind::from(activity.kind).into(),
                     observed_at: Some(timestamp(activity.observed_at)),
                     closed: activity.withdrawn_at.is_some(),

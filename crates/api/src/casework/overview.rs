@@ -149,7 +149,7 @@ fn listed(
 ) -> v1::WrongfulMeasure {
     v1::WrongfulMeasure {
         id: lifted.number,
-        subject: lifted.subject.0.to_vec(),
+        subject: lifted.subject.to_vec(),
         customers: customers.clone(),
         ending: Some(v1::Ending {
             at: Some(timestamp(lifted.at)),

@@ -80,7 +80,7 @@ impl CaseworkService {
             let is_about_named = subject_of(&self.store, id)?.is_some_and(|it| named.contains(&it));
             let is_certain = digits.len() >= UNGUESSABLE_DIGITS || is_about_named;
             if is_certain || self.found_record(id)?.is_some() {
-                found.push(id.0.to_vec());
+                found.push(id.to_vec());
             }
         }
         Ok(found)
@@ -107,7 +107,7 @@ impl CaseworkService {
         };
         for UnsealedEntry { subject, .. } in entries {
             found.push(v1::FoundRecord {
-                subject: subject.0.to_vec(),
+                subject: subject.to_vec(),
                 customers: self.references(subject)?,
                 case_ref: String::new(),
             });
@@ -157,7 +157,7 @@ impl CaseworkService {
             .transpose()?
             .unwrap_or_default();
         Ok(concerns_me.then(|| v1::FoundRecord {
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             customers,
             case_ref,
         }))

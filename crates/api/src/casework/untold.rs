@@ -132,7 +132,7 @@ impl Untold {
                     let customers = context.references(subject)?;
                     let result = v1::UntoldResult {
                         id,
-                        subject: subject.0.to_vec(),
+                        subject: subject.to_vec(),
                         customers,
                         ..result
                     };
@@ -208,7 +208,7 @@ fn disputes(
         .map(|(_, it)| it)
         .chain(counted.into_iter().flatten().cloned());
     let results = all.filter(|it| it.opened_here).map(|mut dispute| {
-        dispute.subject = subject.0.to_vec();
+        dispute.subject = subject.to_vec();
         let closed_at = instant(dispute.closed_at);
         let about = if dispute.flag.is_empty() {
             // The role `dispute` may not list this member's applications.

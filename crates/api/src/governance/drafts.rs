@@ -44,7 +44,7 @@ impl GovernanceService {
         let ids = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
         let overtaken = mailbox.overtaken_drafts(&charters, self.now());
         let overtaken = overtaken.into_iter().map(|draft| v1::CharterDraft {
-            hash: draft.id().0.to_vec(),
+            hash: draft.id().to_vec(),
             version: draft.version,
             document: draft.text.clone().into_bytes(),
             proposer: self.me.to_string(),
@@ -105,7 +105,7 @@ fn listed(draft: OpenDraft, caller: &Caller) -> v1::CharterDraft {
     };
 
     v1::CharterDraft {
-        hash: draft.charter.id().0.to_vec(),
+        hash: draft.charter.id().to_vec(),
         version: draft.charter.version,
         document: draft.charter.text.clone().into_bytes(),
         proposer: draft.proposer.to_string(),
@@ -116,6 +116,6 @@ fn listed(draft: OpenDraft, caller: &Caller) -> v1::CharterDraft {
         quorums: draft.quorums.into_iter().map(Into::into).collect(),
         awaits_signature: draft.awaits_signature,
         vote_undelivered: draft.vote_undelivered,
-        signed_rivals: draft.signed_rivals.iter().map(|id| id.0.to_vec()).collect(),
+        signed_rivals: draft.signed_rivals.iter().map(|id| id.to_vec()).collect(),
     }
 }

@@ -10,7 +10,7 @@ pub(super) fn charter_rivals(charters: &Charters) -> Vec<Vec<u8>> {
         .rivals()
         .into_iter()
         .flat_map(|it| &it.ids)
-        .map(|id| id.0.to_vec())
+        .map(|id| id.to_vec())
         .collect()
 }
 
@@ -49,7 +49,7 @@ pub(super) fn charter_status(
 fn summary(draft: &OpenDraft) -> v1::DraftSummary {
     v1::DraftSummary {
         version: draft.charter.version,
-        hash: draft.charter.id().0.to_vec(),
+        hash: draft.charter.id().to_vec(),
         proposer: draft.proposer.to_string(),
         awaits_signature: draft.awaits_signature,
     }
@@ -58,7 +58,7 @@ fn summary(draft: &OpenDraft) -> v1::DraftSummary {
 fn version(charter: &Charter) -> v1::CharterVersion {
     v1::CharterVersion {
         version: charter.version,
-        hash: charter.id().0.to_vec(),
+        hash: charter.id().to_vec(),
         effective_from: charter.effective_from.map(timestamp),
     }
 }

@@ -85,7 +85,7 @@ fn flags_on(context: &ReadContext, rows: &[Row]) -> Result<Vec<v1::FlagTime>, Le
                 flags.push(v1::FlagTime {
                     issuer: placed.position.member.to_string(),
                     time: Some(timestamp(placed.position.time)),
-                    subject: subject.0.to_vec(),
+                    subject: subject.to_vec(),
                     echo: !flag.derived_from.is_empty(),
                 });
             }

@@ -77,7 +77,7 @@ impl ReadContext {
             freshness: None,
             at: Some(timestamp(at)),
             local: Some(v1::LocalPart {
-                subject: subject.0.to_vec(),
+                subject: subject.to_vec(),
                 acts: person.actions(),
                 customers: Vec::new(),
             }),

@@ -59,7 +59,7 @@ impl ReadPoint {
             .get_or_init(|| responses::nobody(&context.own_view(), None, None, detail, self.at));
         let tags = person.entries.iter().filter_map(|entry| entry.tag);
         tags.map(|tag| v1::SubjectDecision {
-            subject: tag.0.to_vec(),
+            subject: tag.to_vec(),
             ..template.clone()
         })
     }

@@ -471,13 +471,13 @@ fn decided_event(
     };
     let event = v1::DecisionEvent {
         change: change.into(),
-        subject: decided.subject.0.to_vec(),
+        subject: decided.subject.to_vec(),
         scope: scope.into(),
         from: responses::measure_number(decided.from),
         to: responses::measure_number(decided.to),
         at: Some(timestamp(decided.at)),
         because: id_bytes(&decided.because),
-        frontier_digest: decided.frontier.0.to_vec(),
+        frontier_digest: decided.frontier.to_vec(),
         corrects,
         arrivals: decided.arrivals,
         ..v1::DecisionEvent::default()
@@ -518,7 +518,7 @@ pub(crate) fn local_event(local: &LocalEvent) -> Option<EventParts> {
 pub(crate) fn applied_event(subject: SubjectTag, [from, to]: [Measure; 2], at: Time) -> EventParts {
     let event = v1::DecisionEvent {
         change: v1::DecisionChange::Applied.into(),
-        subject: subject.0.to_vec(),
+        subject: subject.to_vec(),
         scope: v1::Scope::Local.into(),
         from: responses::measure_number(from),
         to: responses::measure_number(to),

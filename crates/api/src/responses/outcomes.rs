@@ -117,7 +117,7 @@ fn add_shortfall(outcome: &mut v1::StatementOutcome, shortfall: &WriteWarning) {
             outcome.open_cases.clone_from(cases);
         }
         WriteWarning::CuredOnShared(_) | WriteWarning::MootDispute(_) => {}
-        WriteWarning::StillFlagged(flag) => outcome.stands = flag.0.to_vec(),
+        WriteWarning::StillFlagged(flag) => outcome.stands = flag.to_vec(),
     }
     outcome.diagnostics.push(not_achieved(shortfall));
 }
@@ -217,7 +217,7 @@ fn outcome_of(
         | StatementOutcome::Refused {
             stands: Some(stands),
             ..
-        } => told.stands = stands.0.to_vec(),
+        } => told.stands = stands.to_vec(),
         StatementOutcome::OverQuota { room_at } => told.room_at = room_at.map(timestamp),
         _ => {}
     }

@@ -30,7 +30,7 @@ pub(crate) fn saturated(count: impl TryInto<u32>) -> u32 {
 }
 
 pub(crate) fn id_bytes<'a>(ids: impl IntoIterator<Item = &'a StatementId>) -> Vec<Vec<u8>> {
-    ids.into_iter().map(|id| id.0.to_vec()).collect()
+    ids.into_iter().map(|id| id.to_vec()).collect()
 }
 
 pub(crate) fn id_type_number(id_type: Option<IdType>) -> i32 {
@@ -40,13 +40,13 @@ pub(crate) fn id_type_number(id_type: Option<IdType>) -> i32 {
 pub(crate) fn tag_identifier(id_type: Option<IdType>, tag: SubjectTag) -> v1::Identifier {
     v1::Identifier {
         id_type: id_type_number(id_type),
-        by: Some(v1::identifier::By::Tag(tag.0.to_vec())),
+        by: Some(v1::identifier::By::Tag(tag.to_vec())),
     }
 }
 
 pub(crate) fn tag_subject(tag: SubjectTag) -> v1::Subject {
     v1::Subject {
-        by: Some(v1::subject::By::Tag(tag.0.to_vec())),
+        by: Some(v1::subject::By::Tag(tag.to_vec())),
     }
 }
 

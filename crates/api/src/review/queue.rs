@@ -195,7 +195,7 @@ fn queue_item(
     }
 
     Ok(waits.then(|| v1::QueueItem {
-        subject: subject.0.to_vec(),
+        subject: subject.to_vec(),
         measure: responses::measure_number(measure),
         since: Some(timestamp(since)),
         effective: responses::measure_number(scope.in_force(at)),

@@ -78,7 +78,7 @@ impl<'a> Draft<'a> {
 
     /// Writes a row that has only a subject.
     pub fn put_subject(&mut self, column: Column, key: impl AsRef<[u8]>, subject: SubjectTag) {
-        self.put_bytes(column, key, subject.0.to_vec());
+        self.put_bytes(column, key, subject.to_vec());
     }
 
     /// Writes a row's bytes.

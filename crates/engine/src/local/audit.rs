@@ -77,12 +77,12 @@ pub fn append_audit(
         by: person.by().to_owned(),
         uid: person.uid(),
         act: act.to_owned(),
-        subject: subject.map_or_default(|tag| tag.0.to_vec()),
+        subject: subject.map_or_default(|tag| tag.to_vec()),
         detail: detail.text,
         facts: Some(facts),
         person: person.person.clone(),
         why: person.why().to_owned(),
-        previous: head.hash.0.to_vec(),
+        previous: head.hash.to_vec(),
     };
 
     let bytes = row.encode_to_vec();
@@ -92,7 +92,7 @@ pub fn append_audit(
     };
     let head = AuditHeadRow {
         number: row.number,
-        hash: sealed.hash.0.to_vec(),
+        hash: sealed.hash.to_vec(),
     };
     draft.put(number_key(row.number), &sealed);
     draft.put(key, &head);

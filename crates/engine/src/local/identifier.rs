@@ -61,7 +61,7 @@ pub fn preference_key(value: &Normalised) -> (usize, &[u8]) {
 
 /// Tags in the form in which rows list them.
 pub(crate) fn tag_bytes<'a>(tags: impl IntoIterator<Item = &'a SubjectTag>) -> Vec<Vec<u8>> {
-    tags.into_iter().map(|tag| tag.0.to_vec()).collect()
+    tags.into_iter().map(|tag| tag.to_vec()).collect()
 }
 
 /// The tags that a row lists.

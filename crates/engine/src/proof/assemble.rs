@@ -170,8 +170,8 @@ pub(super) fn export_within(
     }
     let mut bundle = proto::Bundle {
         version: file::BUNDLE_VERSION,
-        consortium: charters.consortium().0.to_vec(),
-        subject: subject.0.to_vec(),
+        consortium: charters.consortium().to_vec(),
+        subject: subject.to_vec(),
         charters: snapshot.signed.iter().map(charter).collect(),
         forks: forks_of(ledger, &snapshot, &concerned)?,
         feeds,
@@ -328,7 +328,7 @@ fn feed_of(
         }
 
         let signature = if signed {
-            record.signed().signature.0.to_vec()
+            record.signed().signature.to_vec()
         } else {
             Vec::new()
         };
@@ -337,7 +337,7 @@ fn feed_of(
         records.push(proto::Record {
             header: record.signed().header.clone(),
             signature,
-            feed_path: feed_path.iter().map(|hash| hash.0.to_vec()).collect(),
+            feed_path: feed_path.iter().map(|hash| hash.to_vec()).collect(),
             held: concerned && row.held,
             day_before: if concerned { row.day_before } else { 0 },
             statements: statements_of(ledger, snapshot, &record, &selection.statements)?,
@@ -415,7 +415,7 @@ fn statements_of(
             index: *index,
             salt: salt.to_vec(),
             statement: statement.clone(),
-            path: path.iter().map(|hash| hash.0.to_vec()).collect(),
+            path: path.iter().map(|hash| hash.to_vec()).collect(),
             disputes_before,
         });
     }
@@ -455,7 +455,7 @@ fn charter(signed: &SignedCharter) -> proto::Charter {
             member: signature.member.to_string(),
             role: signature.role.name().to_owned(),
             key: signature.key.as_bytes().to_vec(),
-            signature: signature.signature.0.to_vec(),
+            signature: signature.signature.to_vec(),
         });
     proto::Charter {
         document: signed.document.clone(),

@@ -128,7 +128,7 @@ impl Snapshot {
                 member: feed.member.to_string(),
                 feed: feed.number.0,
                 sequence: *sequence,
-                id: id.0.to_vec(),
+                id: id.to_vec(),
             })
             .collect();
         self

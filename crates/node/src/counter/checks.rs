@@ -106,7 +106,7 @@ fn rebuilt(node: &CounterContext, entry: &Entry) -> Option<(SubjectTag, CheckRow
     let owned = counter.key.open(node.me, entry)?;
     let id_type = entry.id_type().try_into().ok()?;
     let row = CheckRow {
-        subject: owned.subject.0.to_vec(),
+        subject: owned.subject.to_vec(),
         application: entry.id.clone(),
         case_ref: owned.case_ref,
         ..counted_row(node, counter, answer, id_type, time(entry.observed_at))

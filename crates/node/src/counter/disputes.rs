@@ -60,7 +60,7 @@ impl Counter {
     fn dispute_row(&self, member: MemberId, entry: &Entry) -> Option<DisputeRow> {
         let dispute = entry.dispute.as_ref()?;
         Some(DisputeRow {
-            subject: self.key.open(member, entry)?.subject.0.to_vec(),
+            subject: self.key.open(member, entry)?.subject.to_vec(),
             issuer: member.to_string(),
             since: dispute.since,
             deadline: dispute.deadline,

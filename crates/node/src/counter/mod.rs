@@ -268,8 +268,8 @@ impl Counter {
     ) -> Result<CallResponse, Status> {
         let charters = node.charters.now();
         let request = |operation| CallRequest {
-            key_check: self.key.check().0.to_vec(),
-            charter: charters.newest().id().0.to_vec(),
+            key_check: self.key.check().to_vec(),
+            charter: charters.newest().id().to_vec(),
             charters: saturating_u32(charters.known().count()),
             operation: Some(operation),
             keeps_copies: true,

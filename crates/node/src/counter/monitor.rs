@@ -63,7 +63,7 @@ impl CounterContext {
         self.configured
             .as_ref()
             .map(|counter| v1::ConfiguredCounter {
-                key_check: counter.key.check().0.to_vec(),
+                key_check: counter.key.check().to_vec(),
                 instances: self.monitor.instances.borrow().clone(),
             })
     }

@@ -99,7 +99,7 @@ impl CharterOffer {
 
     async fn call(&self, charter: Digest, operation: Operation) -> Result<CallResponse, Status> {
         let request = CallRequest {
-            key_check: self.key_check.0.to_vec(),
+            key_check: self.key_check.to_vec(),
             charter: charter.0.to_vec(),
             operation: Some(operation),
             ..CallRequest::default()

@@ -116,7 +116,7 @@ async fn welcome(
     from: MemberId,
     consortium: ConsortiumId,
 ) -> Result<JoinResponse, tonic::Status> {
-    let consortium = consortium.0.to_vec();
+    let consortium = consortium.to_vec();
     let mut gossip = GossipClient::new(dialled.channel.clone())
         .max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
     let request = FetchChartersRequest {

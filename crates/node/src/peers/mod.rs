@@ -116,10 +116,10 @@ impl PeerContext {
         } = *self.links.announced.borrow();
         Hello {
             protocol: PROTOCOL,
-            consortium: self.consortium.0.to_vec(),
+            consortium: self.consortium.to_vec(),
             member: self.me.to_string(),
             charter_version: charters.newest().version,
-            charters: charters.known_digest().0.to_vec(),
+            charters: charters.known_digest().to_vec(),
             newest_rules,
             uses_counter,
             has_uncounted_activity,

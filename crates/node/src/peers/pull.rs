@@ -104,7 +104,7 @@ pub(super) async fn fetch_charters(
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_CHARTER_MESSAGE_BYTES);
     let request = FetchChartersRequest {
-        consortium: context.consortium.0.to_vec(),
+        consortium: context.consortium.to_vec(),
         from_version: version,
     };
     let mut transfer = TransferTimeout::default();
@@ -163,7 +163,7 @@ async fn pull_records(
     let mut client =
         GossipClient::new(dialled.channel).max_decoding_message_size(MAX_MESSAGE_BYTES);
     let request = PullRequest {
-        consortium: context.consortium.0.to_vec(),
+        consortium: context.consortium.to_vec(),
         ranges: ranges.iter().map(Into::into).collect(),
     };
     let mut transfer = TransferTimeout::default();

@@ -99,7 +99,7 @@ fn to_proto(statement: &Statement) -> Kind {
     match statement {
         Statement::Flag(flag) => Kind::Flag(flag_to_proto(flag)),
         Statement::Withdraw(withdraw) => Kind::Withdraw(proto::Withdraw {
-            statement: withdraw.statement.0.to_vec(),
+            statement: withdraw.statement.to_vec(),
             cause: withdraw.cause.number().into(),
         }),
         Statement::Recall(recall) => Kind::Recall(proto::Recall {
@@ -110,11 +110,11 @@ fn to_proto(statement: &Statement) -> Kind {
             cause: recall.cause.number().into(),
         }),
         Statement::Dispute(dispute) => Kind::Dispute(proto::Dispute {
-            flag: dispute.flag.0.to_vec(),
+            flag: dispute.flag.to_vec(),
             ground: dispute.ground.map_or(0, |ground| ground.number().into()),
         }),
         Statement::Resolve(resolve) => Kind::Resolve(proto::Resolve {
-            flag: resolve.flag.0.to_vec(),
+            flag: resolve.flag.to_vec(),
             outcome: resolve.outcome.number().into(),
         }),
         Statement::Cure(Cure {
@@ -122,7 +122,7 @@ fn to_proto(statement: &Statement) -> Kind {
             kind,
             case_ref: None,
         }) => Kind::Cure(proto::Cure {
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             kind: kind.number().into(),
         }),
         Statement::Cure(Cure {
@@ -130,14 +130,14 @@ fn to_proto(statement: &Statement) -> Kind {
             kind,
             case_ref: Some(case_ref),
         }) => Kind::CaseCure(proto::CaseCure {
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             kind: kind.number().into(),
             case_ref: case_ref.clone(),
         }),
         Statement::Receipt(receipt) => Kind::Receipt(proto::Receipt {
-            subject: receipt.subject.0.to_vec(),
+            subject: receipt.subject.to_vec(),
             measure: receipt.measure.number().into(),
-            caused_by: receipt.caused_by.iter().map(|id| id.0.to_vec()).collect(),
+            caused_by: receipt.caused_by.iter().map(|id| id.to_vec()).collect(),
         }),
         Statement::Seen(seen) => Kind::Seen(proto::Seen {
             heads: seen.heads.iter().map(head_to_proto).collect(),
@@ -148,11 +148,11 @@ fn to_proto(statement: &Statement) -> Kind {
             sequence: release.sequence,
         }),
         Statement::Erase(erase) => Kind::Erase(proto::Erase {
-            statement: erase.statement.0.to_vec(),
+            statement: erase.statement.to_vec(),
             ground: erase.ground.number().into(),
         }),
         Statement::Activity(activity) => Kind::Activity(proto::Activity {
-            subject: activity.subject.0.to_vec(),
+            subject: activity.subject.to_vec(),
             id_type: activity.id_type.number().into(),
             kind: activity.kind.number().into(),
             observed_at: activity.observed_at.micros(),
@@ -164,7 +164,7 @@ fn to_proto(statement: &Statement) -> Kind {
 
 fn flag_to_proto(flag: &Flag) -> proto::Flag {
     proto::Flag {
-        subject: flag.subject.0.to_vec(),
+        subject: flag.subject.to_vec(),
         id_type: flag.id_type.number().into(),
         reason: flag.reason.number().into(),
         severity: flag.severity.number().into(),
@@ -174,10 +174,10 @@ fn flag_to_proto(flag: &Flag) -> proto::Flag {
         expires_at: flag.expires_at.map(Time::micros),
         evidence_digest: flag
             .evidence_digest
-            .map_or_default(|digest| digest.0.to_vec()),
+            .map_or_default(|digest| digest.to_vec()),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),
-        derived_from: flag.derived_from.iter().map(|id| id.0.to_vec()).collect(),
+        derived_from: flag.derived_from.iter().map(|id| id.to_vec()).collect(),
     }
 }
 
@@ -186,7 +186,7 @@ fn head_to_proto(head: &SeenHead) -> proto::SeenHead {
         member: head.feed.member.to_string(),
         feed: head.feed.number.0,
         sequence: head.sequence,
-        id: head.id.0.to_vec(),
+        id: head.id.to_vec(),
     }
 }
 

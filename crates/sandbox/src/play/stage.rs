@@ -308,6 +308,6 @@ async fn publish(node: &Client, line: &Line, said: &Published) -> Result<Publish
 
 fn subject(tag: SubjectTag) -> v1::Subject {
     v1::Subject {
-        by: Some(By::Tag(tag.0.to_vec())),
+        by: Some(By::Tag(tag.to_vec())),
     }
 }

@@ -81,7 +81,7 @@ async fn submit(cluster: &Cluster, request: SubmitRequest) -> Option<()> {
 
 fn request_for(input: Input) -> Option<SubmitRequest> {
     let input = match input {
-        Input::LookedUp(subject) => Submitted::LookedUp(subject.0.to_vec()),
+        Input::LookedUp(subject) => Submitted::LookedUp(subject.to_vec()),
         Input::Checks(rows) => Submitted::Checks(
             rows.iter()
                 .flat_map(CheckRow::encode_length_delimited_to_vec)
@@ -102,7 +102,7 @@ fn request_for(input: Input) -> Option<SubmitRequest> {
             })
         }
         Input::BackedUp { backup, records } => Submitted::BackupMade(BackupMade {
-            sha256: backup.0.to_vec(),
+            sha256: backup.to_vec(),
             records,
         }),
         _ => return None,

@@ -52,13 +52,13 @@ pub(super) fn encode(
     LeaderState {
         at: fresh.at.micros(),
         horizon: report.horizon.micros(),
-        frontier: fresh.frontier.0.to_vec(),
+        frontier: fresh.frontier.to_vec(),
         unheard: fresh.unheard.iter().map(ToString::to_string).collect(),
         missing_statements: fresh.missing_statements,
         unreadable_charter: fresh
             .unreadable_charter
             .map(|charter| sibling::UnreadableCharter {
-                id: charter.id.0.to_vec(),
+                id: charter.id.to_vec(),
                 version: charter.version,
                 rules: charter.rules,
                 issued_at: charter.issued_at.micros(),

@@ -26,7 +26,7 @@ use crate::{ReadContext, WriteContext, read_store};
 /// A write that only adds an audit entry, for a call that goes to the counter directly.
 pub(super) fn only_audited(act: &str, subject: SubjectTag, detail: String) -> CounterWrite {
     let item = CounterWriteItem {
-        subject: subject.0.to_vec(),
+        subject: subject.to_vec(),
         detail,
         ..CounterWriteItem::default()
     };
@@ -66,7 +66,7 @@ impl WriteContext {
 
         let case = CaseIds {
             number: String::new(),
-            ids: vec![id.0.to_vec()],
+            ids: vec![id.to_vec()],
         };
         let planner = counter
             .planner(&self.counter_context, vec![case.clone()])

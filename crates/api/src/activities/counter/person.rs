@@ -175,7 +175,7 @@ fn received_disputes(
     received.filter_map(move |dispute| {
         let UnsealedEntry { subject, case_ref } = node.unseal(entry)?;
         Some(v1::DisputeHistory {
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             own: true,
             opened_here: false,
             issuer_name: node.reporter(node.me).name,
@@ -206,7 +206,7 @@ fn own_view_of(
         ..
     } = response;
     let about = |total| v1::DisputeHistory {
-        subject: tag.0.to_vec(),
+        subject: tag.to_vec(),
         ..history(total, at)
     };
     let mut disputes: Vec<_> = disputes.into_iter().map(about).collect();
@@ -232,7 +232,7 @@ fn own_view_of(
             }));
         }
         activities.push(v1::RecordedActivity {
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             kind: entry.kind,
             case_ref,
             observed_at: Some(timestamp(time(entry.observed_at))),

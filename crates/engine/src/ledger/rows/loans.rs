@@ -318,7 +318,7 @@ impl From<&IdentifierTags> for LoanIdentifierRow {
             .position(|tag| *tag == identifier.current);
         Self {
             id_type: identifier.id_type.map_or(0, |it| it.number().into()),
-            tags: identifier.all.iter().map(|tag| tag.0.to_vec()).collect(),
+            tags: identifier.all.iter().map(|tag| tag.to_vec()).collect(),
             current: current
                 .and_then(|index| index.try_into().ok())
                 .unwrap_or_default(),

@@ -92,7 +92,7 @@ impl Decisions {
 
         let placeholders = self.settings.placeholders.iter();
         let stored = SettingsRow {
-            digest: self.settings.digest().0.to_vec(),
+            digest: self.settings.digest().to_vec(),
             placeholders: placeholders.map(|it| it.0.to_vec()).collect(),
         };
         work.draft.put(MetaKey::LocalSettings.bytes(), &stored);
@@ -293,7 +293,7 @@ impl Decisions {
                 let index = dispute.latest_flag(&known.evidence, as_of);
                 let flag = &known.evidence.flags[index];
                 DisputeRow {
-                    subject: subject.0.to_vec(),
+                    subject: subject.to_vec(),
                     issuer: flag.position.member.to_string(),
                     reason: u32::from(flag.reason.number()),
                     since: dispute.since().micros(),
@@ -365,12 +365,12 @@ impl Decisions {
             let is_open = dispute.since <= as_of && as_of < dispute.deadline;
             let withdrawn = activity.withdrawn_at.is_some_and(|at| at <= as_of);
             (is_open && dispute.answer.is_none() && !withdrawn).then(|| DisputeRow {
-                subject: subject.0.to_vec(),
+                subject: subject.to_vec(),
                 issuer: self.me.to_string(),
                 reason: 0,
                 since: dispute.since.micros(),
                 deadline: dispute.deadline.micros(),
-                flag: id.0.to_vec(),
+                flag: id.to_vec(),
                 ..DisputeRow::default()
             })
         });

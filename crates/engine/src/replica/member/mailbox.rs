@@ -124,8 +124,8 @@ impl StoredMailbox {
             signatures: it.signatures.iter().map(Into::into).collect(),
         });
         let votes = self.0.votes.iter().map(|it| VoteRow {
-            draft: it.draft.0.to_vec(),
-            previous: it.previous.0.to_vec(),
+            draft: it.draft.to_vec(),
+            previous: it.previous.to_vec(),
             proposer: it.proposer.to_string(),
             signature: Some((&it.signature).into()),
         });

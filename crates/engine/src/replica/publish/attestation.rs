@@ -119,7 +119,7 @@ impl Publisher {
             }
 
             let facts = AuditFacts {
-                statement: id.0.to_vec(),
+                statement: id.to_vec(),
                 ..AuditFacts::default()
             };
             let detail = AuditDetail {

@@ -80,7 +80,7 @@ pub(super) fn keep_flag_case(
     case: &str,
     work: &mut Work<'_>,
 ) -> Result<(), LedgerError> {
-    let key = flag.subject.0.to_vec();
+    let key = flag.subject.to_vec();
     let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
     if let Some(digest) = flag.case_ref.clone().filter(|it| it != case)
         && local.cases.iter().all(|known| known.digest != digest)
@@ -174,7 +174,7 @@ pub(crate) fn seal_notices(
         if !written.iter().any(|(other, _)| other == salt) {
             continue;
         }
-        let key = flag.subject.0.to_vec();
+        let key = flag.subject.to_vec();
         let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
         let sealed = seal_under(&notice_key(salt), notice);
         local.notices.push(NoticeRow {

@@ -305,7 +305,7 @@ fn on_linked_tags(
 
         links.extend(siblings.into_iter().map(|flag| CaseLinkRow {
             case: case.clone(),
-            other: flag.subject.0.to_vec(),
+            other: flag.subject.to_vec(),
             other_case: flag.case_ref,
         }));
     }

@@ -166,7 +166,7 @@ impl Publisher {
                         let SignedHead { sequence, id } = head;
                         let row = ShownHeadRow {
                             sequence,
-                            id: id.0.to_vec(),
+                            id: id.to_vec(),
                             member: from.to_string(),
                         };
                         work.draft.put(MetaKey::ShownHead.bytes(), &row);

@@ -104,7 +104,7 @@ impl Publisher {
             }
 
             let id = simulated_id(&salt, &bytes);
-            let key = flag.subject.0.to_vec();
+            let key = flag.subject.to_vec();
             let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
             let kept = &mut local.simulated_flags;
             let last = kept
@@ -196,7 +196,7 @@ fn drop_simulated(
     work: &mut Work<'_>,
     matches: impl Fn(&PositionedStatement) -> bool,
 ) -> Result<(), LedgerError> {
-    let key = subject.0.to_vec();
+    let key = subject.to_vec();
     let Some(mut local) = work.draft.row::<LocalRow>(&key)? else {
         return Ok(());
     };

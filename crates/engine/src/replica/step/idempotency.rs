@@ -55,12 +55,8 @@ pub(crate) fn remember(
     if let Some(request) = request {
         let outcomes = published.outcomes.iter().enumerate();
         let row = RequestRow {
-            digest: request.digest.0.to_vec(),
-            statements: published
-                .statements
-                .iter()
-                .map(|id| id.0.to_vec())
-                .collect(),
+            digest: request.digest.to_vec(),
+            statements: published.statements.iter().map(|id| id.to_vec()).collect(),
             time: published.time.micros(),
             sequence: published.sequence,
             outcomes: outcomes

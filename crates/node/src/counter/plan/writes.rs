@@ -38,7 +38,7 @@ impl Planner<'_> {
             is_repeat: known.is_some() || earlier.contains(&id),
             detail: format!("{}, entry {}", activity.kind, hex(&id)),
             id,
-            subject: activity.subject.0.to_vec(),
+            subject: activity.subject.to_vec(),
             update: is_news.then(|| encoded(Vec::new(), Action::Record(draft.clone()))),
             ..CounterWriteItem::default()
         };
@@ -103,7 +103,7 @@ impl Planner<'_> {
         };
 
         if let Some(unsealed) = self.key.open(self.member, entry) {
-            item.subject = unsealed.subject.0.to_vec();
+            item.subject = unsealed.subject.to_vec();
             match entry.kind() {
                 v1::ActivityKind::Granted => item.loan = Some(unsealed.case_ref),
                 v1::ActivityKind::Applied if deletes => {

@@ -167,7 +167,7 @@ pub(crate) fn remember_unapproved(
 ) {
     let unapproved = UnapprovedRow {
         id,
-        digest: request.digest.0.to_vec(),
+        digest: request.digest.to_vec(),
         is_rejected,
     };
     let stored = RequestRow {

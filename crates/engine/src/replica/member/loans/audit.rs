@@ -47,7 +47,7 @@ pub(super) fn audit(
         };
 
         let mut detail = AuditDetail::from(format!("as of {}", time(report.state.as_of)));
-        detail.facts.statement = outcome.ids.first().map_or_default(|id| id.0.to_vec());
+        detail.facts.statement = outcome.ids.first().map_or_default(|id| id.to_vec());
 
         // A loan that changes its borrower appears in the history of both.
         let borrowers = loan

@@ -70,7 +70,7 @@ impl EvidenceReader<'_> {
             if let Some(Statement::Activity(it)) = entry.statement().and_then(Statement::reread) {
                 let named = FeedActivityRef {
                     id: statement_id(&record.id(), index).0.to_vec(),
-                    subject: it.subject.0.to_vec(),
+                    subject: it.subject.to_vec(),
                     number: numbers.get(&it.case_ref).cloned(),
                 };
                 found.push((index, named));
@@ -254,8 +254,8 @@ pub(super) fn follow_activity(
     let reader = reader(feeds, work);
     let number = own_case_number(reader.ledger, id)?;
     let named = FeedActivityRef {
-        id: id.0.to_vec(),
-        subject: tag.0.to_vec(),
+        id: id.to_vec(),
+        subject: tag.to_vec(),
         number,
     };
     let Some(state) = reader.feed_activity(&named)? else {

@@ -183,7 +183,7 @@ impl MergedLoan {
             let rule_version = flag.rule_version.clone();
             DelayedReport {
                 since,
-                flag: id.0.to_vec(),
+                flag: id.to_vec(),
                 rule_version,
                 ..DelayedReport::default()
             }
@@ -223,7 +223,7 @@ impl MergedLoan {
                         .withdrawals(it.placed.id)
                         .all(|(end, _)| self.row.has_derived(end.id))
             });
-            flags.iter().map(|it| it.placed.id.0.to_vec()).collect()
+            flags.iter().map(|it| it.placed.id.to_vec()).collect()
         };
 
         for flag in eased {

@@ -149,7 +149,7 @@ impl WriteExecutor<'_, '_> {
             basis,
             granted: None,
             request_key: request.stored_key().to_owned(),
-            request_digest: request.digest.0.to_vec(),
+            request_digest: request.digest.to_vec(),
             tags: tag_bytes(&self.subjects(change)?),
         };
 

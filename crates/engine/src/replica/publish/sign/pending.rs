@@ -152,7 +152,7 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
         statements: caller.statements as u64,
         request: caller.request.as_ref().map(|request| StoredRequest {
             key: request.stored_key().to_owned(),
-            digest: request.digest.0.to_vec(),
+            digest: request.digest.to_vec(),
             unknown: request.unknown.clone(),
         }),
         attestations: attestations
@@ -161,7 +161,7 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
                 why: it.person.why().to_owned(),
                 uid: it.person.uid(),
                 act: it.act.clone(),
-                subject: it.subject.map_or_default(|subject| subject.0.to_vec()),
+                subject: it.subject.map_or_default(|subject| subject.to_vec()),
                 detail: it.detail.clone(),
                 index: it.index,
                 person: it.person.person.clone(),
@@ -180,7 +180,7 @@ fn write_skipped(
 ) -> Option<StoredSkipped> {
     let (about, other) = match about {
         AnswerTarget::Nothing => (Vec::new(), None),
-        AnswerTarget::Statement(id) => (id.0.to_vec(), None),
+        AnswerTarget::Statement(id) => (id.to_vec(), None),
         AnswerTarget::Other(other) => (Vec::new(), Some(*other as u64)),
     };
     Some(StoredSkipped {

@@ -297,7 +297,7 @@ impl From<&CharterSignature> for CharterSignatureRow {
             member: signature.member.to_string(),
             role: signature.role.name().to_owned(),
             key: signature.key.as_bytes().to_vec(),
-            signature: signature.signature.0.to_vec(),
+            signature: signature.signature.to_vec(),
         }
     }
 }

@@ -293,7 +293,7 @@ impl Feeds {
 
         let index = IndexRow {
             arrival,
-            id: record.id().0.to_vec(),
+            id: record.id().to_vec(),
             time: Some(header.time.micros()),
             flags: header.flags,
         };

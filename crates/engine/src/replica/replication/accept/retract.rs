@@ -89,7 +89,7 @@ impl Feeds {
                     }
                 }
                 Statement::Erase(erase) => {
-                    let key = erase.statement.0.to_vec();
+                    let key = erase.statement.to_vec();
                     if let Some(mut row) = work.draft.row::<ErasureRow>(&key)? {
                         row.erases.retain(|erase| erase.id != id);
                         work.draft.put(key, &row);
@@ -113,7 +113,7 @@ fn remove_reference(
     if let Some(subject) = subject_of(&work.draft, target)? {
         return remove_evidence(subject, position, id, work);
     }
-    let key = target.0.to_vec();
+    let key = target.to_vec();
     if let Some(mut row) = work.draft.row::<AwaitedRow>(&key)? {
         row.by.retain(|waiting| waiting.id != id);
         work.draft.put(key, &row);

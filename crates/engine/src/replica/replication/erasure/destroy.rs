@@ -83,7 +83,7 @@ pub(super) fn destroy(
     }
 
     // Statements that refer to it need not wait any more. It may itself have waited, under another id.
-    remove_existing(Column::Awaited, id.0.to_vec(), work)?;
+    remove_existing(Column::Awaited, id.to_vec(), work)?;
     purge(Column::Awaited, &[], work);
     work.events
         .push(JournalEvent::Erased { id, feed, sequence });

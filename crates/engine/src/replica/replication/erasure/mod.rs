@@ -120,7 +120,7 @@ impl Erasures {
         charters: &Charters,
         work: &mut Work<'_>,
     ) -> Result<Option<SubjectTag>, LedgerError> {
-        let key = target.0.to_vec();
+        let key = target.to_vec();
         let mut erasure = work.draft.row::<ErasureRow>(&key)?.unwrap_or_default();
         if !erasure.erases.iter().any(|known| known.id == row.id) {
             erasure.erases.push(row.clone());

@@ -111,7 +111,7 @@ fn entry(destruction: &Destruction) -> PurgeRow {
     let content_keys = destruction
         .statements
         .iter()
-        .map(|id| id.0.to_vec())
+        .map(|id| id.to_vec())
         .collect();
     PurgeRow {
         content_keys,

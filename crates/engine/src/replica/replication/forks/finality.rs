@@ -305,7 +305,7 @@ impl Forks {
 
         kept.push(SeenMark {
             sequence: head.sequence,
-            id: head.id.0.to_vec(),
+            id: head.id.to_vec(),
             source: source.number.0,
             source_sequence,
             number,

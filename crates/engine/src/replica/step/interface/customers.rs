@@ -74,7 +74,7 @@ impl CustomerDraft {
         tags.dedup();
         CustomerRow {
             group: self.group.clone(),
-            tags: tags.iter().map(|tag| tag.0.to_vec()).collect(),
+            tags: tags.iter().map(|tag| tag.to_vec()).collect(),
             epoch: self.epoch,
             peppers: self.peppers.clone(),
             identifiers: self

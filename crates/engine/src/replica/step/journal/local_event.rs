@@ -210,7 +210,7 @@ impl LocalEvent {
     pub(crate) fn to_row(&self) -> JournalRow {
         let about = |kind, subject: SubjectTag| JournalRow {
             kind,
-            subject: subject.0.to_vec(),
+            subject: subject.to_vec(),
             ..JournalRow::default()
         };
         let change = |kind, subject, to: Measure, at: Time| JournalRow {
@@ -223,7 +223,7 @@ impl LocalEvent {
                 JournalRow {
                     member: issuer.to_string(),
                     reason: reason.number().into(),
-                    statement: flag.map_or_default(|id| id.0.to_vec()),
+                    statement: flag.map_or_default(|id| id.to_vec()),
                     ..about(kind, subject)
                 }
             };
@@ -301,7 +301,7 @@ impl LocalEvent {
                 ..dispute(DISPUTE_CLOSED, subject, issuer, reason, flag)
             },
             Self::SimulatedFlag { id, subject } => JournalRow {
-                statement: id.0.to_vec(),
+                statement: id.to_vec(),
                 ..about(SIMULATED_FLAG, subject)
             },
             Self::Customer {

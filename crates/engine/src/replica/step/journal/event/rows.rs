@@ -72,7 +72,7 @@ impl JournalEvent {
             } => JournalRow {
                 // Kinds that contain their subject are read from the log.
                 subject: match subject {
-                    Some(tag) if !contains_subject(kind) => tag.0.to_vec(),
+                    Some(tag) if !contains_subject(kind) => tag.to_vec(),
                     _ => Vec::new(),
                 },
                 ..in_log(STATEMENT, kind, place)
@@ -91,16 +91,16 @@ impl JournalEvent {
             Self::CharterChanged { version, id, from } => JournalRow {
                 to: *version,
                 from: *from,
-                because: vec![id.0.to_vec()],
+                because: vec![id.to_vec()],
                 ..plain(CHARTER_CHANGED)
             },
             Self::CharterForked { version, ids } => JournalRow {
                 to: *version,
-                because: ids.iter().map(|id| id.0.to_vec()).collect(),
+                because: ids.iter().map(|id| id.to_vec()).collect(),
                 ..plain(CHARTER_FORKED)
             },
             Self::Erased { id, feed, sequence } => JournalRow {
-                statement: id.0.to_vec(),
+                statement: id.to_vec(),
                 ..in_feed(ERASED, feed, sequence)
             },
             Self::Local(event) => event.to_row(),
@@ -108,7 +108,7 @@ impl JournalEvent {
                 let mut row = plain(SIGNING_FORCED);
                 row.code.clone_from(reason);
                 if let Some(missing) = given_up {
-                    row.because = vec![missing.head.id.0.to_vec()];
+                    row.because = vec![missing.head.id.to_vec()];
                     row.sequence = missing.head.sequence;
                     row.count = missing.ledger_ends;
                     row.member = missing.shown_by.map_or_default(|member| member.to_string());
@@ -116,7 +116,7 @@ impl JournalEvent {
                 row
             }
             Self::BackupMade { backup, records } => JournalRow {
-                backup: backup.0.to_vec(),
+                backup: backup.to_vec(),
                 count: *records,
                 ..plain(BACKUP_MADE)
             },
@@ -125,7 +125,7 @@ impl JournalEvent {
                 made_at,
                 erased,
             } => JournalRow {
-                backup: backup.0.to_vec(),
+                backup: backup.to_vec(),
                 at: made_at.micros(),
                 count: *erased,
                 ..plain(RESTORED)
@@ -172,13 +172,13 @@ impl DecidedMeasure {
     fn to_row(&self, kind: u32) -> JournalRow {
         JournalRow {
             kind,
-            subject: self.subject.0.to_vec(),
+            subject: self.subject.to_vec(),
             own: self.own,
             from: self.from.number().into(),
             to: self.to.number().into(),
             at: self.at.micros(),
-            because: self.because.iter().map(|id| id.0.to_vec()).collect(),
-            frontier: self.frontier.0.to_vec(),
+            because: self.because.iter().map(|id| id.to_vec()).collect(),
+            frontier: self.frontier.to_vec(),
             arrivals: self.arrivals,
             ..JournalRow::default()
         }
@@ -210,7 +210,7 @@ impl WrongfulMeasure {
             lifted_at: self.lifted_at.micros(),
             corrected_at: self.corrected_at.micros(),
             since: self.ending.since.map(Time::micros),
-            flag: self.ending.flag.map_or_default(|flag| flag.0.to_vec()),
+            flag: self.ending.flag.map_or_default(|flag| flag.to_vec()),
             upheld: self.ending.cause == EndCause::Upheld,
         }
     }

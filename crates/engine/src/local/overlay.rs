@@ -86,19 +86,9 @@ impl Overlay {
 
 fn read(table: &mut Table<'_>, text: &str) -> Read<Overlay> {
     table.require("version")?.whole(FORMAT..=FORMAT)?;
-    let (default_trust, trust) = table
-        .take("trust")
-        .map(|item| trust(&item))
-        .transpose()?
-        .unwrap_or_default();
-    let peers = table
-        .take("peers")
-        .map(|item| read_members(&item))
-        .transpose()?;
-    let peer_receipts = table
-        .take("peer_receipts")
-        .map(|item| receipts(&item))
-        .transpose()?;
+    let (default_trust, trust) = table.optional("trust", trust)?.unwrap_or_default();
+    let peers = table.optional("peers", read_members)?;
+    let peer_receipts = table.optional("peer_receipts", receipts)?;
     let mut overlay = Overlay {
         text: text.to_owned(),
         default_trust,
@@ -125,10 +115,7 @@ fn receipts(item: &Item<'_>) -> Read<PeerReceipts> {
 fn trust(item: &Item<'_>) -> Read<(Option<u64>, BTreeMap<MemberId, u64>)> {
     let percent = |item: &Item<'_>| item.whole(0..=MAX_TRUST_PERCENT);
     item.table(|table| {
-        let default = table
-            .take("default")
-            .map(|item| percent(&item))
-            .transpose()?;
+        let default = table.optional("default", percent)?;
         let rest = table.take_rest().into_iter().map(|(name, item)| {
             Ok((
                 name.parse().map_err(|error| item.key_error(error))?,

@@ -65,25 +65,9 @@ enum Signatures {
 impl Charters {
     /// A consortium's first charter alone.
     pub fn first(charter: Charter) -> Self {
-        let policies = Schedule::constant(charter.policy.clone());
         let charter = Arc::new(charter);
         let known = BTreeMap::from([(charter.id(), charter.clone())]);
-        let members = charter.member_ids();
-        let counter = charter.counter;
-        let chain = vec![charter];
-        let scheduled = chain.clone();
-        Self {
-            digest: digest(known.keys()),
-            known,
-            chain,
-            scheduled,
-            discarded: Vec::new(),
-            rival_peppers: Vec::new(),
-            counter,
-            rivals: None,
-            policies,
-            members,
-        }
+        Self::choose(known, charter)
     }
 
     /// The chain to which `later` should be added: `cached` if it has no other versions than these, so

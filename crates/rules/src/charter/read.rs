@@ -34,10 +34,7 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     let version = number(&table.require("version")?, 1, MAX_VERSION)?;
     let rules = rules(&table.require("rules")?)?;
 
-    let previous = table
-        .take("previous")
-        .map(|item| item.parse::<Digest>())
-        .transpose()?;
+    let previous = table.optional("previous", Item::parse::<Digest>)?;
     if previous.is_some() != (version > 1) {
         return Err(
             table.error("previous: expected the hash of the version before, except in version 1")
@@ -60,14 +57,9 @@ pub(super) fn charter(table: &mut Table<'_>, text: &str) -> Read<Charter> {
     let quorum = quorum(table, saturating_u64(active.len()))?;
 
     let release_k = table
-        .take("release_k")
-        .map(|item| number(&item, 1, MAX_MEMBERS as u64))
-        .transpose()?
+        .optional("release_k", |item| number(item, 1, MAX_MEMBERS as u64))?
         .unwrap_or(DEFAULT_RELEASE_K);
-    let limits = table
-        .take("limits")
-        .map(|item| item.table(limits))
-        .transpose()?;
+    let limits = table.optional("limits", |item| item.table(limits))?;
     let limits = limits.unwrap_or_default();
     let pepper_epoch = number(&table.require("pepper_epoch")?, 1, MAX_VERSION)?;
     let pepper_check = table.require("pepper_check")?.parse()?;
@@ -132,19 +124,13 @@ fn rules(item: &Item<'_>) -> Read<u32> {
 /// Reads `issued_at` and `effective_from`, which every version but the first must have. A version
 /// cannot take effect before it was issued: that would change past decisions.
 fn times(table: &mut Table<'_>, version: u32) -> Read<(Option<Time>, Option<Time>)> {
-    let issued = table
-        .take("issued_at")
-        .map(|item| item.parse::<Time>())
-        .transpose()?;
+    let issued = table.optional("issued_at", Item::parse::<Time>)?;
     if issued.is_some() != (version > 1) {
         return Err(table.error(
             "issued_at: expected the time at which this version was written, except in version 1",
         ));
     }
-    let from = table
-        .take("effective_from")
-        .map(|item| item.parse::<Time>())
-        .transpose()?;
+    let from = table.optional("effective_from", Item::parse::<Time>)?;
     if from.is_some() != (version > 1) {
         return Err(table.error(
             "effective_from: expected the record time from which policy and limits hold, except in version 1",
@@ -266,7 +252,7 @@ fn member(
         return Err(id_item.error("expected another id: \"default\" is reserved in [trust]"));
     }
 
-    let mut text = |key| table.take(key).map(|item| short_text(&item)).transpose();
+    let mut text = |key| table.optional(key, short_text);
     let name = text("name")?.unwrap_or_else(|| id.to_string());
     let group = text("group")?.unwrap_or_else(|| id.to_string());
     let contact = text("contact")?.unwrap_or_default();
@@ -290,15 +276,9 @@ fn member(
         return Err(address_item.error(format!("expected host:port, got {address:?}")));
     }
 
-    let governance_key = table
-        .take("governance_key")
-        .map(|item| item.parse())
-        .transpose()?;
-    let recovery_key = table
-        .take("recovery_key")
-        .map(|item| item.parse())
-        .transpose()?;
-    let status = table.take("status").map(|item| status(&item)).transpose()?;
+    let governance_key = table.optional("governance_key", Item::parse)?;
+    let recovery_key = table.optional("recovery_key", Item::parse)?;
+    let status = table.optional("status", status)?;
     let status = status.unwrap_or(Status::Active);
 
     let feed_list = table.require("feed")?;
@@ -343,24 +323,18 @@ fn member(
 fn feed(table: &mut Table<'_>) -> Read<(FeedNumber, Feed)> {
     let feed_number = FeedNumber(number(&table.require("number")?, 1, MAX_VERSION)?);
     let key = table.require("key")?.parse()?;
-    let quota = table
-        .take("quota")
-        .map(|item| {
-            item.table(|table| {
-                Ok(Quota {
-                    flags: table.require("flags")?.whole(1..=MAX_THRESHOLD)?,
-                    window: table.require("window")?.parse()?,
-                })
+    let quota = table.optional("quota", |item| {
+        item.table(|table| {
+            Ok(Quota {
+                flags: table.require("flags")?.whole(1..=MAX_THRESHOLD)?,
+                window: table.require("window")?.parse()?,
             })
         })
-        .transpose()?;
+    })?;
 
-    let allowance = table
-        .take("allowance")
-        .map(|item| allowance(&item))
-        .transpose()?;
-    let last = table.take("last").map(|item| last(&item)).transpose()?;
-    let trustee = table.take("trustee").map(|item| item.parse()).transpose()?;
+    let allowance = table.optional("allowance", allowance)?;
+    let last = table.optional("last", last)?;
+    let trustee = table.optional("trustee", Item::parse)?;
 
     Ok((
         feed_number,
@@ -394,10 +368,7 @@ fn last(item: &Item<'_>) -> Read<LastHead> {
             sequence: table
                 .require("sequence")?
                 .whole(0..=i64::MAX.unsigned_abs())?,
-            id: table
-                .take("id")
-                .map(|item| item.parse::<RecordId>())
-                .transpose()?,
+            id: table.optional("id", Item::parse::<RecordId>)?,
         })
     })?;
     if last.id.is_some() != (last.sequence > 0) {

@@ -1,27 +1,6 @@
 //! A replica's storage: ordered columns of keys and values. The engine reads through [`Ledger`] and
 //! returns its [`Changes`] as a value; the owner of the ledger commits them, all or none.
 
-/// Declares an enum together with the names under which its variants are stored.
-macro_rules! stored_names {
-    (
-        $(#[$attribute:meta])*
-        pub enum $name:ident { $($(#[$doc:meta])* $variant:ident = $text:literal,)+ }
-    ) => {
-        $(#[$attribute])*
-        pub enum $name { $($(#[$doc])* $variant,)+ }
-
-        impl $name {
-            /// Every variant, in the order of declaration.
-            pub const ALL: &'static [Self] = &[$(Self::$variant),+];
-
-            /// Its name in a store, which must never change.
-            pub const fn name(self) -> &'static str {
-                match self { $(Self::$variant => $text,)+ }
-            }
-        }
-    };
-}
-
 mod changes;
 mod decisions;
 mod draft;

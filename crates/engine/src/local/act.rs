@@ -60,37 +60,19 @@ impl From<SubjectTag> for ActTarget {
     }
 }
 
-/// A kind of act that stays in force.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub enum ActKind {
-    /// [`ManualAction::Exempt`].
-    Exemption,
-    /// [`ManualAction::Override`].
-    Override,
-    /// [`ManualAction::Confirm`], all of the subject's.
-    Confirmation,
-    /// [`ManualAction::Refuse`].
-    Refusal,
-}
-
-impl ActKind {
-    /// Every kind.
-    pub const ALL: &'static [Self] = &[
-        Self::Exemption,
-        Self::Override,
-        Self::Confirmation,
-        Self::Refusal,
-    ];
-
-    /// A stable name.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Exemption => "EXEMPTION",
-            Self::Override => "OVERRIDE",
-            Self::Confirmation => "CONFIRMATION",
-            Self::Refusal => "REFUSAL",
-        }
+stored_names! {
+    /// A kind of act that stays in force.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+    #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+    pub enum ActKind {
+        /// [`ManualAction::Exempt`].
+        Exemption = "EXEMPTION",
+        /// [`ManualAction::Override`].
+        Override = "OVERRIDE",
+        /// [`ManualAction::Confirm`], all of the subject's.
+        Confirmation = "CONFIRMATION",
+        /// [`ManualAction::Refuse`].
+        Refusal = "REFUSAL",
     }
 }
 

@@ -37,53 +37,27 @@ pub struct Applied {
     pub because: AppliedReason,
 }
 
-/// Why a measure is the one that is applied.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub enum AppliedReason {
-    /// It was decided, and needs no confirmation.
-    Decided,
-    /// It was decided, and a person confirmed it.
-    Confirmed,
-    /// A graver measure was decided, and waits for a person.
-    Waits,
-    /// A graver measure was decided, and a person refused it.
-    Refused,
-    /// An exemption limits it.
-    Exempted,
-    /// An override sets it.
-    Overridden,
-    /// The node is in simulated mode, and applies nothing.
-    Simulated,
-    /// The groups of the customers whose identifier it is allow nothing above it.
-    Group,
-}
-
-impl AppliedReason {
-    /// Every ground.
-    pub const ALL: &'static [Self] = &[
-        Self::Decided,
-        Self::Confirmed,
-        Self::Waits,
-        Self::Refused,
-        Self::Exempted,
-        Self::Overridden,
-        Self::Simulated,
-        Self::Group,
-    ];
-
-    /// A stable name.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Decided => "DECIDED",
-            Self::Confirmed => "CONFIRMED",
-            Self::Waits => "WAITS",
-            Self::Refused => "REFUSED",
-            Self::Exempted => "EXEMPTED",
-            Self::Overridden => "OVERRIDDEN",
-            Self::Simulated => "SIMULATED",
-            Self::Group => "GROUP",
-        }
+stored_names! {
+    /// Why a measure is the one that is applied.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+    #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+    pub enum AppliedReason {
+        /// It was decided, and needs no confirmation.
+        Decided = "DECIDED",
+        /// It was decided, and a person confirmed it.
+        Confirmed = "CONFIRMED",
+        /// A graver measure was decided, and waits for a person.
+        Waits = "WAITS",
+        /// A graver measure was decided, and a person refused it.
+        Refused = "REFUSED",
+        /// An exemption limits it.
+        Exempted = "EXEMPTED",
+        /// An override sets it.
+        Overridden = "OVERRIDDEN",
+        /// The node is in simulated mode, and applies nothing.
+        Simulated = "SIMULATED",
+        /// The groups of the customers whose identifier it is allow nothing above it.
+        Group = "GROUP",
     }
 }
 

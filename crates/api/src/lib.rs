@@ -217,7 +217,7 @@ fn random_bytes<const N: usize>() -> Result<[u8; N], Status> {
 }
 
 #[cfg(test)]
-#[path = "../../node/src/writer/stopped.rs"]
+#[path = "../../node/src/writer/testutils.rs"]
 mod stopped_writer;
 #[cfg(test)]
 mod tests;

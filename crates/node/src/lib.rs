@@ -3,7 +3,7 @@
 //! One thread owns the replica ([`writer`]); everything else sends it commands over bounded channels.
 //! `interlock-node-api` has the gRPC services, and `interlock-node-server` starts and stops all parts.
 
-// `writer/stopped.rs` is compiled in another crate too, so it names this one.
+// `writer/testutils.rs` is compiled in another crate too, so it names this one.
 #[cfg(test)]
 extern crate self as interlock_node;
 

@@ -237,25 +237,6 @@ impl LastSigned {
     }
 }
 
-#[cfg(test)]
-impl LastSigned {
-    /// A file that cannot be written.
-    pub(super) fn broken(path: &Path, feed: FeedId) -> Self {
-        let file = OpenOptions::new()
-            .write(true)
-            .open(path)
-            .expect("it is there");
-        Self {
-            path: path.to_owned(),
-            file,
-            feed,
-            count: 0,
-            head: None,
-            signer: None,
-        }
-    }
-}
-
 /// Whether a path still names an open file.
 fn names(path: &Path, file: &File) -> io::Result<bool> {
     let open = file.metadata()?;
@@ -332,6 +313,24 @@ mod tests {
     use interlock_record::{FeedNumber, RecordId};
 
     use super::*;
+
+    impl LastSigned {
+        /// A file that cannot be written.
+        pub(crate) fn broken(path: &Path, feed: FeedId) -> Self {
+            let file = OpenOptions::new()
+                .write(true)
+                .open(path)
+                .expect("it is there");
+            Self {
+                path: path.to_owned(),
+                file,
+                feed,
+                count: 0,
+                head: None,
+                signer: None,
+            }
+        }
+    }
 
     fn feed(number: u32) -> FeedId {
         FeedId {

@@ -491,4 +491,4 @@ impl Writer {
 }
 
 #[cfg(test)]
-pub(crate) mod stopped;
+pub(crate) mod testutils;

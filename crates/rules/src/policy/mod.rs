@@ -333,6 +333,4 @@ impl Rule {
 }
 
 #[cfg(test)]
-mod samples;
-#[cfg(test)]
 mod tests;

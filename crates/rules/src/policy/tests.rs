@@ -1,5 +1,7 @@
 //! Mistakes in a policy file, and what is said of each.
 
+mod samples;
+
 use proptest::prelude::*;
 
 use super::*;

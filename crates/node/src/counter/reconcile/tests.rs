@@ -14,7 +14,7 @@ use super::*;
 use crate::config::CounterConfig;
 use crate::counter::erasures::erased_at;
 use crate::counter::{Counter, CounterKey, sync_with_counter};
-use crate::writer::stopped::StoppedWriter;
+use crate::writer::testutils::StoppedWriter;
 
 fn unconnected_counter() -> Counter {
     let config = CounterConfig {

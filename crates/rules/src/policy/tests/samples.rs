@@ -2,8 +2,8 @@
 
 use super::*;
 
-const AUTOMATIC: &str = include_str!("../../../../node-config/policy.toml");
-const REVIEWED: &str = include_str!("../../../../node-config/policy-reviewed.toml");
+const AUTOMATIC: &str = include_str!("../../../../../node-config/policy.toml");
+const REVIEWED: &str = include_str!("../../../../../node-config/policy-reviewed.toml");
 
 fn policy(text: &str) -> Policy {
     Policy::from_toml("sample", text).expect("a good policy")

@@ -9,29 +9,11 @@ use super::walk::FlagTransition;
 use super::{EvaluationContext, Transition};
 use crate::evidence::Evidence;
 
-/// All changes; `flags` are those that the flags trigger.
-pub(super) fn all(
+/// The changes after `after`, or all. The flags had triggered `by_flags` by then, and `flags` are their later changes.
+pub(super) fn combine(
     setting: &EvaluationContext<'_>,
     evidence: &Evidence,
-    flags: Vec<FlagTransition>,
-) -> Vec<Transition> {
-    combine(setting, evidence, (None, Measure::None), flags)
-}
-
-/// The changes after `at`. The flags had triggered `measure` by then, and `flags` are their later changes.
-pub(super) fn after(
-    setting: &EvaluationContext<'_>,
-    evidence: &Evidence,
-    (at, measure): (Time, Measure),
-    flags: Vec<FlagTransition>,
-) -> Vec<Transition> {
-    combine(setting, evidence, (Some(at), measure), flags)
-}
-
-fn combine(
-    setting: &EvaluationContext<'_>,
-    evidence: &Evidence,
-    (after, by_flags): (Option<Time>, Measure),
+    (after, mut by_flags): (Option<Time>, Measure),
     flags: Vec<FlagTransition>,
 ) -> Vec<Transition> {
     let activities = Activities::new(setting, evidence);
@@ -65,7 +47,6 @@ fn combine(
         flags.into_iter().map(|step| (step.at, step)).collect();
     let instants: BTreeSet<Time> = steps.keys().chain(flags.keys()).copied().collect();
 
-    let mut by_flags = by_flags;
     let mut transitions = Vec::new();
     for at in instants {
         let flags_before = by_flags;

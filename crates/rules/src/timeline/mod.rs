@@ -135,7 +135,7 @@ pub fn timeline(setting: &EvaluationContext<'_>, evidence: &Evidence) -> Timelin
         Vec::new()
     };
     Timeline {
-        transitions: combine::all(setting, evidence, flags),
+        transitions: combine::combine(setting, evidence, (None, Measure::None), flags),
     }
 }
 
@@ -148,7 +148,7 @@ pub fn timeline_after(
 ) -> Timeline {
     let later = walk::transitions(setting, evidence, Start::After(at, flags));
     Timeline {
-        transitions: combine::after(setting, evidence, (at, flags), later),
+        transitions: combine::combine(setting, evidence, (Some(at), flags), later),
     }
 }
 

@@ -152,9 +152,7 @@ impl Proof for ProofService {
 }
 
 fn difference(difference: &Difference) -> v1::Difference {
-    let subject = difference
-        .subject()
-        .map_or_default(|subject| subject.to_vec());
+    let subject = difference.subject().map_or_default(SubjectTag::to_vec);
     let (detail, detail_diagnostic) = sentence_and_code(Some(difference));
     v1::Difference {
         subject,

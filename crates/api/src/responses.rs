@@ -223,7 +223,7 @@ pub(crate) fn nobody(
         (None, None),
         at,
     );
-    let subject = tag.map_or_default(|tag| tag.to_vec());
+    let subject = tag.map_or_default(SubjectTag::to_vec);
     let (problem, problem_diagnostic) = sentence_and_code(problem);
     v1::SubjectDecision {
         subject,
@@ -262,7 +262,7 @@ pub(crate) fn applicant_decision(identifiers: Vec<v1::SubjectDecision>) -> v1::A
 pub(crate) fn ending(Ending { cause, flag, since }: Ending) -> v1::Ending {
     v1::Ending {
         because: ended_because(cause).into(),
-        flag: flag.map_or_default(|flag| flag.to_vec()),
+        flag: flag.map_or_default(|flag| flag.0.to_vec()),
         since: since.map(timestamp),
         ..Default::default()
     }

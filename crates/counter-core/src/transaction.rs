@@ -278,7 +278,7 @@ impl Transaction {
 
     /// Charges an account, unless that would exceed its daily limit.
     pub(crate) fn charge(&mut self, account: &str, amount: usize, limit: u64) -> bool {
-        let [amount, limit] = [amount as u64, limit].map(|it| saturating_i64(it));
+        let [amount, limit] = [amount as u64, limit].map(saturating_i64);
         let fits = self.used(account) + amount <= limit;
         if fits {
             let charge = self.commit.charges.entry(account.to_owned()).or_default();

@@ -118,7 +118,7 @@ impl FeedHead {
     pub fn to_bytes(&self) -> Vec<u8> {
         proto::FeedHead {
             sequence: self.sequence,
-            id: self.id.map_or_default(|id| id.to_vec()),
+            id: self.id.map_or_default(RecordId::to_vec),
             time: self.time.map(Time::micros),
             charter_version: self.charter_version,
             subtrees: self

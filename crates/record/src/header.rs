@@ -74,7 +74,7 @@ impl Header {
             member: self.feed.member.to_string(),
             feed: self.feed.number.0,
             sequence: self.sequence,
-            previous: self.previous.map_or_default(|id| id.to_vec()),
+            previous: self.previous.map_or_default(RecordId::to_vec),
             feed_root: self.feed_root.to_vec(),
             time: self.time.micros(),
             charter_version: self.charter_version,

@@ -56,7 +56,7 @@ pub(super) fn of(
         former_before: measure_number(outcome.former.0),
         former_after: measure_number(outcome.former.1),
         imports: outcome.imports,
-        standing_flag: outcome.standing_flag.map_or_default(|id| id.to_vec()),
+        standing_flag: outcome.standing_flag.map_or_default(|id| id.0.to_vec()),
         ends_refusal: outcome.ends_refusal,
         routine: outcome.is_routine,
         already_signed: outcome.is_already_signed,

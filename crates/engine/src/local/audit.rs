@@ -77,7 +77,7 @@ pub fn append_audit(
         by: person.by().to_owned(),
         uid: person.uid(),
         act: act.to_owned(),
-        subject: subject.map_or_default(|tag| tag.to_vec()),
+        subject: subject.map_or_default(SubjectTag::to_vec),
         detail: detail.text,
         facts: Some(facts),
         person: person.person.clone(),

@@ -172,9 +172,7 @@ fn flag_to_proto(flag: &Flag) -> proto::Flag {
         applied_measure: flag.applied_measure.number().into(),
         observed_at: flag.observed_at.micros(),
         expires_at: flag.expires_at.map(Time::micros),
-        evidence_digest: flag
-            .evidence_digest
-            .map_or_default(|digest| digest.to_vec()),
+        evidence_digest: flag.evidence_digest.map_or_default(Digest::to_vec),
         rule_version: flag.rule_version.clone().unwrap_or_default(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),
         derived_from: flag.derived_from.iter().map(|id| id.to_vec()).collect(),

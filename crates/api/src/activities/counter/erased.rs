@@ -74,7 +74,7 @@ impl CounterSharing<'_> {
                     let copy = node
                         .evidence_reader(&charters)
                         .disproved_copy(&activity, tags)?;
-                    copy.map(|id| id.to_vec())
+                    copy.map(|id| id.0.to_vec())
                 };
                 items.push(id.map(|id| CounterWriteItem {
                     id,
@@ -125,7 +125,7 @@ pub(super) fn feed_copies(
             );
         }
     }
-    Ok(copies.into_iter().map(|id| id.to_vec()).collect())
+    Ok(copies.into_iter().map(|id| id.0.to_vec()).collect())
 }
 
 /// `None` unless it is a loan with a number.

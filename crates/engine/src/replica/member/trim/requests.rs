@@ -26,14 +26,14 @@ pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError
             match executed_by(&row).filter(|at| *at <= latest) {
                 _ if row.kept_until > Some(work.horizon().micros()) => {}
                 None => work.draft.put(
-                    &key,
+                    key,
                     &RequestRow {
                         swept_at: Some(latest),
                         ..row
                     },
                 ),
                 Some(at) if at < cutoff && !awaits_approval(&row, work)? => {
-                    work.draft.remove(Column::Requests, &key);
+                    work.draft.remove(Column::Requests, key);
                 }
                 Some(_) => {}
             }

@@ -117,7 +117,7 @@ impl Leftovers<'_> {
                 }
                 _ => {
                     if work.local(subject)?.simulated_flags.is_empty() {
-                        work.draft.remove(Column::Simulated, &key);
+                        work.draft.remove(Column::Simulated, key);
                     }
                 }
             }

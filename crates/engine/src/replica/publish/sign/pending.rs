@@ -161,7 +161,7 @@ fn write_caller(caller: &Caller, attestations: &[Attestation]) -> StoredCaller {
                 why: it.person.why().to_owned(),
                 uid: it.person.uid(),
                 act: it.act.clone(),
-                subject: it.subject.map_or_default(|subject| subject.to_vec()),
+                subject: it.subject.map_or_default(SubjectTag::to_vec),
                 detail: it.detail.clone(),
                 index: it.index,
                 person: it.person.person.clone(),

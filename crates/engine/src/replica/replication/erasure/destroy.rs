@@ -130,7 +130,7 @@ fn remove_journaled_subject(
                 return Ok(None);
             }
             entry.subject.clear();
-            work.draft.put(&key, &entry);
+            work.draft.put(key, &entry);
             return Ok(Some(key.clone()));
         }
 

@@ -83,7 +83,7 @@ impl LoanExpiry {
             }
             if row.drop_expired_states(retention, now) {
                 work.rematch.insert_loan(&row);
-                work.draft.put(&key, &row);
+                work.draft.put(key, &row);
             }
         }
 

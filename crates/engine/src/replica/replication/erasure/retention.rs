@@ -334,10 +334,10 @@ pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<
         return Ok(());
     }
     for key in &mark.removed {
-        work.draft.remove(Column::Retention, &key);
+        work.draft.remove(Column::Retention, key);
     }
     for key in &mark.added {
-        work.draft.put_key(Column::Retention, &key);
+        work.draft.put_key(Column::Retention, key);
     }
     work.draft.put(
         key,

@@ -133,7 +133,7 @@ impl StatementOutcome {
         Some(OutcomeRow {
             index: u32::try_from(index).ok()?,
             code,
-            stands: stands.map_or_default(|id| id.to_vec()),
+            stands: stands.map_or_default(StatementId::to_vec),
             room_at: room_at.map(Time::micros),
             refusal: self.flag_refusal().map_or(0, |why| why as u32),
         })

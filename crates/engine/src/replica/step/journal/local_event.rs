@@ -223,7 +223,7 @@ impl LocalEvent {
                 JournalRow {
                     member: issuer.to_string(),
                     reason: reason.number().into(),
-                    statement: flag.map_or_default(|id| id.to_vec()),
+                    statement: flag.map_or_default(StatementId::to_vec),
                     ..about(kind, subject)
                 }
             };

@@ -210,7 +210,7 @@ impl WrongfulMeasure {
             lifted_at: self.lifted_at.micros(),
             corrected_at: self.corrected_at.micros(),
             since: self.ending.since.map(Time::micros),
-            flag: self.ending.flag.map_or_default(|flag| flag.to_vec()),
+            flag: self.ending.flag.map_or_default(StatementId::to_vec),
             upheld: self.ending.cause == EndCause::Upheld,
         }
     }

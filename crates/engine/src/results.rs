@@ -12,7 +12,7 @@ use interlock_types::loans::{BadLoanCriteria, LoanState, LoanStatus};
 
 use self::applications::{ApplicationBatch, MAX_APPLICATIONS};
 use crate::ledger::rows::{CheckPage, CheckRow, CheckSummary, LoanCheckRow, LoanRow};
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 
 /// How long after the end of its window a report still shows that a loan was good. It allows for monthly lists.
 const MAX_REPORT_DELAY: Span = Span::from_days(35);
@@ -110,12 +110,8 @@ impl LenderResults {
     /// once all applications are counted. It makes several passes if they do not fit in memory together.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn add_checks(
-        &mut self,
-        ledger: &dyn Ledger,
-        from: &[u8],
-    ) -> Result<Option<Vec<u8>>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn add_checks(&mut self, ledger: &dyn Ledger, from: &[u8]) -> Result<Option<Vec<u8>>> {
         let page = CheckPage::read(ledger, from)?;
         for check in page
             .tags
@@ -168,13 +164,8 @@ impl LenderResults {
     /// Counts the loan with this key. Its row may be packed.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn add_loan(
-        &mut self,
-        ledger: &dyn Ledger,
-        key: &[u8],
-        loan: &LoanRow,
-    ) -> Result<(), LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn add_loan(&mut self, ledger: &dyn Ledger, key: &[u8], loan: &LoanRow) -> Result<()> {
         let is_undone = !loan.has_latest() && loan.history.is_empty();
         if is_undone
             || loan.shown().status() == LoanStatus::ReportedInError

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use interlock_record::SubjectTag;
 
 use super::rows::{DecisionRow, ScopeRow, StoredRow as _};
-use super::{Column, Ledger, LedgerError, row};
+use super::{Column, Ledger, LedgerError, Result, row};
 
 /// Rows with earlier changes, by their number.
 pub(crate) type History = BTreeMap<u32, ScopeRow>;
@@ -17,10 +17,7 @@ pub(crate) type History = BTreeMap<u32, ScopeRow>;
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn decision_of(
-    ledger: &dyn Ledger,
-    subject: SubjectTag,
-) -> Result<Option<DecisionRow>, LedgerError> {
+pub fn decision_of(ledger: &dyn Ledger, subject: SubjectTag) -> Result<Option<DecisionRow>> {
     let decided = row::<DecisionRow>(ledger, subject.as_bytes())?;
     if decided.as_ref().is_none_or(|decided| !decided.is_divided()) {
         return Ok(decided);
@@ -43,7 +40,7 @@ pub fn decision_of(
 pub(crate) fn with_history(
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<(Option<DecisionRow>, History), LedgerError> {
+) -> Result<(Option<DecisionRow>, History)> {
     let mut first = None;
     let mut history = History::new();
     for (key, value) in ledger.prefix(Column::Decisions, subject.as_bytes())? {
@@ -78,7 +75,7 @@ impl DecisionRow {
 
 impl ScopeRow {
     /// Puts the earlier changes back to the front.
-    pub(crate) fn complete(&mut self, history: &History) -> Result<(), LedgerError> {
+    pub(crate) fn complete(&mut self, history: &History) -> Result<()> {
         let Some(earlier) = self.earlier.take() else {
             return Ok(());
         };

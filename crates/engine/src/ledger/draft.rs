@@ -6,7 +6,7 @@ use interlock_types::audit::AuditFacts;
 use super::changes::PendingChanges;
 use super::layers::{merged, merged_values};
 use super::rows::{StatementRow, StoredRow};
-use super::{Changes, Column, KEYS_END, Ledger, LedgerError, Row};
+use super::{Changes, Column, KEYS_END, Ledger, Result, Row};
 
 /// What a step reads from and writes to: a ledger with the step's own changes on top.
 pub struct Draft<'a> {
@@ -63,7 +63,7 @@ impl<'a> Draft<'a> {
         &mut self,
         key: impl AsRef<[u8]>,
         row: &R,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let bytes = row.encode();
         if self.get(R::COLUMN, key.as_ref())?.as_ref() != Some(&bytes) {
             self.put_bytes(R::COLUMN, key, bytes);
@@ -99,8 +99,8 @@ impl<'a> Draft<'a> {
     /// Reads a row.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn row<R: StoredRow>(&self, key: &[u8]) -> Result<Option<R>> {
         match self.in_memory(R::COLUMN, key) {
             Some(bytes) => bytes.map(R::decode).transpose(),
             None => row(self.ledger, key),
@@ -108,23 +108,19 @@ impl<'a> Draft<'a> {
     }
 
     /// Reads the rows of these subjects in one batch, and keeps them for the rest of the step.
-    pub(crate) fn prefetch(
-        &mut self,
-        column: Column,
-        subjects: &[SubjectTag],
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn prefetch(&mut self, column: Column, subjects: &[SubjectTag]) -> Result<()> {
         self.prefetch_keys(column, subjects.iter().map(|subject| subject.0.as_slice()))
     }
 
     /// Reads these rows in one batch, and keeps them for later reads.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn prefetch_keys<'k>(
         &mut self,
         column: Column,
         keys: impl Iterator<Item = &'k [u8]>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let keys: Vec<&[u8]> = keys
             .filter(|key| self.in_memory(column, key).is_none())
             .collect();
@@ -146,8 +142,8 @@ impl<'a> Draft<'a> {
 /// Reads a row of any ledger.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>> {
     ledger
         .get(R::COLUMN, key)?
         .map(|bytes| R::decode(&bytes))
@@ -155,41 +151,28 @@ pub fn row<R: StoredRow>(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<R>, L
 }
 
 /// The rows whose keys begin with `prefix`, in the order of their keys.
-pub(crate) fn rows_under<R: StoredRow>(
-    ledger: &dyn Ledger,
-    prefix: &[u8],
-) -> Result<Vec<R>, LedgerError> {
+pub(crate) fn rows_under<R: StoredRow>(ledger: &dyn Ledger, prefix: &[u8]) -> Result<Vec<R>> {
     decode_all(&ledger.prefix(R::COLUMN, prefix)?)
 }
 
 /// Decodes the values of `rows`.
-pub(crate) fn decode_all<R: StoredRow>(rows: &[Row]) -> Result<Vec<R>, LedgerError> {
+pub(crate) fn decode_all<R: StoredRow>(rows: &[Row]) -> Result<Vec<R>> {
     rows.iter().map(|(_, value)| R::decode(value)).collect()
 }
 
 impl Ledger for Draft<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.in_memory(column, key) {
             Some(bytes) => Ok(bytes.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
         }
     }
 
-    fn get_many(
-        &self,
-        column: Column,
-        keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
+    fn get_many(&self, column: Column, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>> {
         merged_values(self.ledger, |key| self.in_memory(column, key), column, keys)
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         let changed = self.changes.range(column, from, to);
         merged(
             |most| self.ledger.range(column, from, to, most),

@@ -7,7 +7,7 @@
 use interlock_record::{Position, StatementId, SubjectTag};
 
 use super::rows::{EvidenceRow, StatementRow};
-use super::{Column, Draft, Ledger, LedgerError};
+use super::{Column, Draft, Ledger, Result};
 
 /// A row that grows beyond this is divided.
 const MAX_WHOLE_BYTES: usize = 128 * 1_024;
@@ -23,11 +23,8 @@ const HEAD_BYTES: usize = 1 + size_of::<u32>();
 /// The statements that concern a subject, if there are any.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn evidence_of(
-    ledger: &dyn Ledger,
-    subject: SubjectTag,
-) -> Result<Option<EvidenceRow>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn evidence_of(ledger: &dyn Ledger, subject: SubjectTag) -> Result<Option<EvidenceRow>> {
     let Some(bytes) = ledger.get(Column::Evidence, subject.as_bytes())? else {
         return Ok(None);
     };
@@ -59,7 +56,7 @@ fn head_bytes(bytes: &[u8]) -> usize {
     }
 }
 
-fn statements_of(subject: SubjectTag, bytes: &[u8]) -> Result<Vec<StatementRow>, LedgerError> {
+fn statements_of(subject: SubjectTag, bytes: &[u8]) -> Result<Vec<StatementRow>> {
     Ok(EvidenceRow::from_bytes(subject, &bytes[head_bytes(bytes)..])?.statements)
 }
 
@@ -78,12 +75,12 @@ impl Draft<'_> {
     /// was there already.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub(crate) fn insert_evidence(
         &mut self,
         subject: SubjectTag,
         row: &StatementRow,
-    ) -> Result<Option<EvidenceSize>, LedgerError> {
+    ) -> Result<Option<EvidenceSize>> {
         let mut head = self
             .get(Column::Evidence, subject.as_bytes())?
             .unwrap_or_default();
@@ -111,12 +108,7 @@ impl Draft<'_> {
     }
 
     /// Moves the earlier three quarters of a first row to new parts.
-    fn divide(
-        &mut self,
-        subject: SubjectTag,
-        head: &[u8],
-        statements: &[u8],
-    ) -> Result<(), LedgerError> {
+    fn divide(&mut self, subject: SubjectTag, head: &[u8], statements: &[u8]) -> Result<()> {
         let mut earlier = EvidenceRow::from_bytes(subject, statements)?.statements;
         let latest = earlier.split_off(earlier.len() - earlier.len() / 4);
         let next = head.get(1..).and_then(|number| number.try_into().ok());
@@ -136,13 +128,13 @@ impl Draft<'_> {
     /// Marks a statement in a subject's evidence as erased or not; returns whether that is new.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub(crate) fn set_erased(
         &mut self,
         subject: SubjectTag,
         statement: (Position, StatementId),
         erased: bool,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let changed = self.edit_evidence(subject, statement, |rows, index| {
             std::mem::replace(&mut rows[index].erased, erased) != erased
         })?;
@@ -152,12 +144,12 @@ impl Draft<'_> {
     /// Removes a statement from a subject's evidence; returns the keys of the rows that had it.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn remove_evidence(
         &mut self,
         subject: SubjectTag,
         statement: (Position, StatementId),
-    ) -> Result<Vec<Vec<u8>>, LedgerError> {
+    ) -> Result<Vec<Vec<u8>>> {
         self.edit_evidence(subject, statement, |rows, index| {
             rows.remove(index);
             true
@@ -171,7 +163,7 @@ impl Draft<'_> {
         subject: SubjectTag,
         (position, id): (Position, StatementId),
         edit: impl Fn(&mut Vec<StatementRow>, usize) -> bool,
-    ) -> Result<Vec<Vec<u8>>, LedgerError> {
+    ) -> Result<Vec<Vec<u8>>> {
         let mut changed = Vec::new();
         for (key, mut bytes) in self.prefix(Column::Evidence, subject.as_bytes())? {
             if !EvidenceRow::has(&bytes[head_bytes(&bytes)..], position)? {
@@ -201,8 +193,8 @@ impl Draft<'_> {
     /// whether there is none.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub(crate) fn drop_empty_evidence(&mut self, subject: SubjectTag) -> Result<bool, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub(crate) fn drop_empty_evidence(&mut self, subject: SubjectTag) -> Result<bool> {
         let is_empty = |bytes: &[u8]| bytes.len() == head_bytes(bytes);
         let Some(first) = self.get(Column::Evidence, subject.as_bytes())? else {
             return Ok(true);

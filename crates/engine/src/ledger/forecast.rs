@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use super::layers::merged;
-use super::{Changes, Column, Ledger, LedgerError, Row};
+use super::{Changes, Column, Ledger, Result, Row};
 
 /// About what a row costs in memory besides its key and value.
 const ROW_OVERHEAD_BYTES: usize = 96;
@@ -34,7 +34,7 @@ impl<'a> ForecastLedger<'a> {
         self.bytes
     }
 
-    pub(crate) fn commit(&mut self, changes: &Changes) -> Result<(), LedgerError> {
+    pub(crate) fn commit(&mut self, changes: &Changes) -> Result<()> {
         for (column, key, value) in changes.iter() {
             if matches!(column, Column::Journal | Column::Queue | Column::Disputes) {
                 continue;
@@ -55,7 +55,7 @@ impl<'a> ForecastLedger<'a> {
         Ok(())
     }
 
-    fn get_stored(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get_stored(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         if column == Column::Timers {
             Ok(None)
         } else {
@@ -65,20 +65,14 @@ impl<'a> ForecastLedger<'a> {
 }
 
 impl Ledger for ForecastLedger<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.changed.get(&column).and_then(|rows| rows.get(key)) {
             Some(value) => Ok(value.clone()),
             None => self.get_stored(column, key),
         }
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         let stored = |most| match column {
             Column::Timers => Ok(Vec::new()),
             _ => self.stored.range(column, from, to, most),

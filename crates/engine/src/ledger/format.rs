@@ -1,7 +1,7 @@
 //! The version of a ledger's format: [`BASE_FORMAT`] plus one bit for each thing that it may contain.
 //! A program refuses a ledger whose version is above its [`NEWEST_FORMAT`].
 
-use super::{Column, Draft, Ledger, LedgerError, MetaKey};
+use super::{Column, Draft, Ledger, MetaKey, Result};
 
 /// The version of a ledger in which no replica has taken a step.
 pub const BASE_FORMAT: u32 = 2;
@@ -47,8 +47,8 @@ impl Feature {
     /// Whether this ledger has it.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn is_used_by(self, ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn is_used_by(self, ledger: &dyn Ledger) -> Result<bool> {
         Ok(self.is_in(format_of(ledger)?))
     }
 
@@ -67,7 +67,7 @@ pub const fn format_of_backup(format: u32) -> u32 {
     Feature::Replicated.without(format)
 }
 
-fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
+fn format_of(ledger: &dyn Ledger) -> Result<u32> {
     let bytes = ledger.get(Column::Meta, MetaKey::Format.bytes())?;
     let format = bytes
         .and_then(|bytes| bytes.try_into().ok())
@@ -77,16 +77,16 @@ fn format_of(ledger: &dyn Ledger) -> Result<u32, LedgerError> {
 
 impl Draft<'_> {
     /// Notes that the ledger has a feature from this step on.
-    pub(crate) fn add_feature(&mut self, feature: Feature) -> Result<(), LedgerError> {
+    pub(crate) fn add_feature(&mut self, feature: Feature) -> Result<()> {
         self.add_format_bits(feature as u32)
     }
 
     /// Notes that the ledger may have rows in every form that a step writes.
-    pub(crate) fn add_row_forms(&mut self) -> Result<(), LedgerError> {
+    pub(crate) fn add_row_forms(&mut self) -> Result<()> {
         self.add_format_bits(ROW_FORMS)
     }
 
-    fn add_format_bits(&mut self, bits: u32) -> Result<(), LedgerError> {
+    fn add_format_bits(&mut self, bits: u32) -> Result<()> {
         let stored = format_of(self)?;
         let format = BASE_FORMAT + (stored.saturating_sub(BASE_FORMAT) | bits);
         if format != stored {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::changes::KeyChange;
-use super::{Changes, Column, Ledger, LedgerError, Row};
+use super::{Changes, Column, Ledger, Result, Row};
 
 /// A column, its first key, and the key after its last.
 type KeyRange<'a> = (Column, &'a [u8], &'a [u8]);
@@ -43,12 +43,7 @@ impl<L: Ledger> Layers<L> {
     }
 
     /// A range as the first `steps` leave it.
-    fn range_after(
-        &self,
-        steps: usize,
-        range: KeyRange<'_>,
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range_after(&self, steps: usize, range: KeyRange<'_>, most: usize) -> Result<Vec<Row>> {
         let (column, from, to) = range;
         match steps.checked_sub(1) {
             Some(last) => {
@@ -69,28 +64,18 @@ impl<L: Ledger> Layers<L> {
 }
 
 impl<L: Ledger> Ledger for Layers<L> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match self.changed(column, key) {
             Some(changed) => Ok(changed.map(<[u8]>::to_vec)),
             None => self.ledger.get(column, key),
         }
     }
 
-    fn get_many(
-        &self,
-        column: Column,
-        keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
+    fn get_many(&self, column: Column, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>> {
         merged_values(&self.ledger, |key| self.changed(column, key), column, keys)
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         self.range_after(self.steps.len(), (column, from, to), most)
     }
 }
@@ -101,7 +86,7 @@ pub(super) fn merged_values<'a>(
     changed: impl Fn(&[u8]) -> Option<Option<&'a [u8]>>,
     column: Column,
     keys: &[&[u8]],
-) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
+) -> Result<Vec<Option<Vec<u8>>>> {
     let changes: Vec<_> = keys.iter().map(|key| changed(key)).collect();
     let unchanged = keys
         .iter()
@@ -118,10 +103,10 @@ pub(super) fn merged_values<'a>(
 
 /// A range with changes applied. `below` reads a number of its rows without them.
 pub(super) fn merged<'a>(
-    below: impl FnOnce(usize) -> Result<Vec<Row>, LedgerError>,
+    below: impl FnOnce(usize) -> Result<Vec<Row>>,
     changes: impl Iterator<Item = KeyChange<'a>> + Clone,
     most: usize,
-) -> Result<Vec<Row>, LedgerError> {
+) -> Result<Vec<Row>> {
     let mut changed = changes.clone().peekable();
     if changed.peek().is_none() {
         return below(most);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use super::{Changes, Column, Ledger, LedgerError, Row, RowChange};
+use super::{Changes, Column, Ledger, Result, Row, RowChange};
 
 /// A ledger in memory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -42,17 +42,11 @@ impl MemoryLedger {
 }
 
 impl Ledger for MemoryLedger {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.0.get(&column).and_then(|rows| rows.get(key)).cloned())
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         if from >= to {
             return Ok(Vec::new());
         }

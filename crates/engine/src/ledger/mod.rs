@@ -139,6 +139,9 @@ pub enum LedgerError {
     },
 }
 
+/// The result of an operation that reads the ledger.
+pub type Result<T, E = LedgerError> = std::result::Result<T, E>;
+
 impl LedgerError {
     /// A row of `column` does not decode.
     pub fn corrupt(column: Column, what: impl std::fmt::Display) -> Self {
@@ -178,7 +181,7 @@ pub fn pages(
     mut from: Vec<u8>,
     to: Vec<u8>,
     size: usize,
-) -> impl Iterator<Item = Result<Vec<Row>, LedgerError>> {
+) -> impl Iterator<Item = Result<Vec<Row>>> {
     std::iter::from_fn(move || {
         let page = ledger.range(column, &from, &to, size);
         if let Ok(rows) = &page {
@@ -194,17 +197,13 @@ pub trait Ledger {
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError>;
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>>;
 
     /// The values at `keys`, in their order.
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn get_many(
-        &self,
-        column: Column,
-        keys: &[&[u8]],
-    ) -> Result<Vec<Option<Vec<u8>>>, LedgerError> {
+    fn get_many(&self, column: Column, keys: &[&[u8]]) -> Result<Vec<Option<Vec<u8>>>> {
         keys.iter().map(|key| self.get(column, key)).collect()
     }
 
@@ -212,19 +211,13 @@ pub trait Ledger {
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError>;
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>>;
 
     /// The number of rows with `from <= key < to`.
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64, LedgerError> {
+    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64> {
         Ok(self.range(column, from, to, usize::MAX)?.len() as u64)
     }
 
@@ -232,12 +225,7 @@ pub trait Ledger {
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn range_from(
-        &self,
-        column: Column,
-        from: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range_from(&self, column: Column, from: &[u8], most: usize) -> Result<Vec<Row>> {
         self.range(column, from, &KEYS_END, most)
     }
 
@@ -245,7 +233,7 @@ pub trait Ledger {
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn all(&self, column: Column) -> Result<Vec<Row>, LedgerError> {
+    fn all(&self, column: Column) -> Result<Vec<Row>> {
         self.range_from(column, &[], usize::MAX)
     }
 
@@ -253,7 +241,7 @@ pub trait Ledger {
     ///
     /// # Errors
     /// [`LedgerError::Storage`].
-    fn prefix(&self, column: Column, prefix: &[u8]) -> Result<Vec<Row>, LedgerError> {
+    fn prefix(&self, column: Column, prefix: &[u8]) -> Result<Vec<Row>> {
         self.range(column, prefix, &end_of_prefix(prefix), usize::MAX)
     }
 }

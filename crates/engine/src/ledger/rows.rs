@@ -71,7 +71,7 @@ pub use upkeep::{
     RestoreRow, RetentionRow, ReturnedRow, RevisitRow, ShownHeadRow, loss_awaiting_replay,
 };
 
-use super::{Column, LedgerError};
+use super::{Column, LedgerError, Result};
 use compact::Writer;
 
 /// The first byte of a compact row that would otherwise be protobuf, where it is no valid tag.
@@ -87,7 +87,7 @@ pub trait StoredRow: Sized {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError>;
+    fn decode(bytes: &[u8]) -> Result<Self>;
 }
 
 macro_rules! stored {
@@ -99,7 +99,7 @@ macro_rules! stored {
                 self.encode_to_vec()
             }
 
-            fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+            fn decode(bytes: &[u8]) -> Result<Self> {
                 Message::decode(bytes).map_err(|error| LedgerError::corrupt(Column::$column, error))
             }
         }
@@ -163,7 +163,7 @@ macro_rules! stored_compact {
                 $encode(self)
             }
 
-            fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+            fn decode(bytes: &[u8]) -> Result<Self> {
                 match bytes {
                     [COMPACT, rest @ ..] => $decode(rest)
                         .ok_or_else(|| LedgerError::corrupt(Column::$column, "a malformed compact row")),

@@ -11,7 +11,7 @@ use prost::Message as _;
 
 use super::Actor;
 use crate::ledger::rows::SealedRow;
-use crate::ledger::{Draft, LedgerError, MetaKey, number_key};
+use crate::ledger::{Draft, MetaKey, Result, number_key};
 
 /// An entry to write.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,12 +47,8 @@ impl From<String> for AuditDetail {
 /// Appends an entry; returns its number.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn append_audit(
-    draft: &mut Draft<'_>,
-    now: Time,
-    entry: AuditEntry<'_>,
-) -> Result<u64, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn append_audit(draft: &mut Draft<'_>, now: Time, entry: AuditEntry<'_>) -> Result<u64> {
     let key = MetaKey::AuditHead.bytes();
     let head = AuditHead::of_row(draft.row::<AuditHeadRow>(key)?.as_ref());
     let AuditEntry {

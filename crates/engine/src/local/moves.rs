@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::Measure;
 
 use super::Profile;
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 
 /// The most names that are kept for each pair of measures.
 pub const MAX_MOVE_EXAMPLES: usize = 100;
@@ -60,11 +60,7 @@ impl MeasureMoves {
 
 impl<'a> Account<'a> {
     /// `epoch` is the current pepper's.
-    pub(crate) fn read(
-        ledger: &dyn Ledger,
-        reference: &'a str,
-        epoch: u32,
-    ) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger, reference: &'a str, epoch: u32) -> Result<Self> {
         let profile = Profile::read(ledger, &[], Some(reference), epoch)?;
         let person = if profile.customers.len() > 1 {
             Profile::read(ledger, &profile.identifiers, None, epoch)?

@@ -15,7 +15,7 @@ use interlock_record::{IdType, Measure, SubjectTag, Time};
 
 use super::{ActKind, IdentifierTags, LocalSettings, Profile};
 use crate::ledger::rows::{ActRow, CustomerRow, LocalRow};
-use crate::ledger::{Ledger, LedgerError, customer_key, row};
+use crate::ledger::{Ledger, Result, customer_key, row};
 
 type Tags = BTreeSet<SubjectTag>;
 
@@ -103,13 +103,13 @@ impl ActionMoves {
     /// Plans the moves from a ledger that still has the earlier registration.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn plan(
         ledger: &dyn Ledger,
         new: Registration<'_>,
         settings: &LocalSettings,
         now: Time,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let is_update = new.kind == RegistrationKind::Update;
         let old = row::<CustomerRow>(ledger, &customer_key(new.reference))?;
         // The usual row of a list, which needs no allocation.

@@ -19,8 +19,8 @@ use super::verdict::{VerifyError, verify};
 use super::{OptionalContent, proto};
 use crate::ledger::rows::{ForkRow, IndexRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, decision_of, decode_all, evidence_of, fork_key, index_key, pages,
-    row,
+    Column, Ledger, LedgerError, Result, decision_of, decode_all, evidence_of, fork_key, index_key,
+    pages, row,
 };
 use crate::replica::{disputes_counted_before, record_at, verified_at};
 
@@ -222,7 +222,7 @@ fn show_ends(
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     selected: &mut SelectedRecords,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for (feed, (low, _)) in concerned {
         let last = snapshot.charters.feed(*feed).and_then(|feed| feed.last);
         let Some(last) = last.filter(|last| last.sequence >= *low) else {
@@ -247,7 +247,7 @@ fn show_windows(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     selected: &mut SelectedRecords,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut left = room.run_bytes;
     for (feed, records) in selected.iter_mut() {
         let concerned: Vec<u64> = records
@@ -301,7 +301,7 @@ fn feed_of(
     snapshot: &Snapshot,
     feed: FeedId,
     selected: &BTreeMap<u64, SelectedRecord>,
-) -> Result<proto::Feed, LedgerError> {
+) -> Result<proto::Feed> {
     let last = selected
         .last_key_value()
         .map_or(0, |(sequence, _)| *sequence);
@@ -360,7 +360,7 @@ fn feed_paths(
     feed: FeedId,
     last: u64,
     selected: &BTreeMap<u64, SelectedRecord>,
-) -> Result<BTreeMap<u64, Vec<Digest>>, LedgerError> {
+) -> Result<BTreeMap<u64, Vec<Digest>>> {
     let wanted: Vec<u64> = selected
         .keys()
         .copied()
@@ -391,7 +391,7 @@ fn statements_of(
     snapshot: &Snapshot,
     record: &VerifiedRecord,
     indices: &BTreeSet<u32>,
-) -> Result<Vec<proto::Statement>, LedgerError> {
+) -> Result<Vec<proto::Statement>> {
     let body = &record.signed().body;
     let leaves: Vec<Digest> = body.iter().map(Entry::leaf).collect();
     let header = record.header();
@@ -428,7 +428,7 @@ fn forks_of(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<Vec<u8>>, LedgerError> {
+) -> Result<Vec<Vec<u8>>> {
     let mut proofs = Vec::new();
     for (feed, (_, high)) in concerned {
         let Some(selected) = snapshot.forks.get(feed) else {

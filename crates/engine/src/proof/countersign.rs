@@ -9,7 +9,7 @@ use interlock_rules::finality::{last_counted, needed, witnesses};
 use super::OptionalContent;
 use super::moment::Snapshot;
 use crate::ledger::rows::{IndexRow, SeenRow};
-use crate::ledger::{Ledger, LedgerError, index_key, row, seen_key};
+use crate::ledger::{Ledger, Result, index_key, row, seen_key};
 use crate::replica::{ForkPoints, SEEN_EVERY, default_seen_every, on_line, verified_at};
 
 /// The bytes that one `Seen` statement needs besides itself: signature, the header that it names,
@@ -33,7 +33,7 @@ pub(super) fn select_seen(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<SelectedSeen>, LedgerError> {
+) -> Result<Vec<SelectedSeen>> {
     let newest = snapshot.charters.newest();
     let mut left = candidates(room, ledger, snapshot, concerned)?;
     let mut missing: BTreeMap<FeedId, usize> = concerned
@@ -99,7 +99,7 @@ fn seen_of_other_branches(
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     selected: &[SelectedSeen],
-) -> Result<Vec<SelectedSeen>, LedgerError> {
+) -> Result<Vec<SelectedSeen>> {
     let newest = snapshot.charters.newest();
     let mut seen_of_other_branches = Vec::new();
     for (feed, from) in snapshot
@@ -144,7 +144,7 @@ fn seen_of_other_branch(
     (feed, from): (FeedId, u64),
     member: MemberId,
     group: &str,
-) -> Result<Option<SelectedSeen>, LedgerError> {
+) -> Result<Option<SelectedSeen>> {
     let Some(seen) = row::<SeenRow>(ledger, &seen_key(feed, member))? else {
         return Ok(None);
     };
@@ -200,7 +200,7 @@ fn candidates(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
-) -> Result<Vec<SelectedSeen>, LedgerError> {
+) -> Result<Vec<SelectedSeen>> {
     let mut found = Vec::new();
     let newest = snapshot.charters.newest();
     for (member, state) in newest.active() {
@@ -262,7 +262,7 @@ fn recent_records(
     ledger: &dyn Ledger,
     snapshot: &Snapshot,
     member: MemberId,
-) -> Result<Vec<(FeedId, u64)>, LedgerError> {
+) -> Result<Vec<(FeedId, u64)>> {
     let every = default_seen_every(snapshot.charters.newest().active().count());
     let minutes = (every.micros() / SEEN_EVERY.micros()).unsigned_abs();
     let earliest_micros = snapshot.moment.at - 2 * every.micros();
@@ -302,7 +302,7 @@ fn seen_in(
     record: &VerifiedRecord,
     concerned: &BTreeMap<FeedId, (u64, u64)>,
     group: &str,
-) -> Result<Vec<SeenIn>, LedgerError> {
+) -> Result<Vec<SeenIn>> {
     let mut found = Vec::new();
     let rules = snapshot.charters.rules_at(record.header().time);
     for (index, _, decoded) in record.statements(rules) {

@@ -10,7 +10,7 @@ use interlock_rules::timeline::{EvaluationContext, Explanation, explain, timelin
 use super::proto;
 use super::verdict::VerifiedDecision;
 use crate::ledger::rows::{HeadRow, ScopeRow, StatementRow, TransitionRow, measure};
-use crate::ledger::{Draft, LedgerError, MemoryLedger, feed_key};
+use crate::ledger::{Draft, MemoryLedger, Result, feed_key};
 use crate::replica::{Ineligible, check_eligibility, scope_row};
 
 /// A statement of a bundle, as a ledger would store it.
@@ -37,7 +37,7 @@ pub(super) fn decide(
     rows: &[BundleRow],
     voids: &[(FeedId, u64)],
     at: Time,
-) -> Result<Evaluated, LedgerError> {
+) -> Result<Evaluated> {
     let empty = MemoryLedger::default();
     let mut statements: Vec<StatementRow> = rows.iter().map(|row| row.stored.clone()).collect();
     statements.sort_by_key(|row| row.position);

@@ -14,7 +14,8 @@ use crate::ledger::rows::{
     StoredRow as _,
 };
 use crate::ledger::{
-    Column, Ledger, LedgerError, MetaKey, charter_key, feed_of_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, MetaKey, Result, charter_key, feed_of_key, index_key, number_key,
+    row,
 };
 use crate::replica::{
     ForkPoints, JournalEntry, JournalEvent, corrupt_charter, frontier_digest, journal_floor,
@@ -147,17 +148,14 @@ pub(super) fn index(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<Option<(u64, RecordId)>, LedgerError> {
+) -> Result<Option<(u64, RecordId)>> {
     let index: Option<IndexRow> = row(ledger, &index_key(feed, sequence))?;
     Ok(index.and_then(|index| Some((index.arrival, RecordId::from_slice(&index.id)?))))
 }
 
 /// The last record of each feed among the first `arrivals` records. Records of one feed arrive in
 /// order, so a binary search finds it.
-fn heads_at(
-    ledger: &dyn Ledger,
-    arrivals: u64,
-) -> Result<BTreeMap<FeedId, (u64, RecordId)>, LedgerError> {
+fn heads_at(ledger: &dyn Ledger, arrivals: u64) -> Result<BTreeMap<FeedId, (u64, RecordId)>> {
     let mut heads = BTreeMap::new();
     for (key, value) in ledger.all(Column::Heads)? {
         let Some(feed) = feed_of_key(&key) else {
@@ -192,7 +190,7 @@ fn heads_at(
     Ok(heads)
 }
 
-fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
+fn voids(ledger: &dyn Ledger) -> Result<BTreeMap<FeedId, u64>> {
     let mut voids = BTreeMap::new();
     for (key, value) in ledger.all(Column::Heads)? {
         if let (Some(feed), Some(from)) = (feed_of_key(&key), HeadRow::decode(&value)?.void_from) {
@@ -256,7 +254,7 @@ fn journaled_state(
 }
 
 /// The chain of charters when `version` was the newest.
-fn chain_up_to(charters: &Charters, version: u32) -> Result<Charters, LedgerError> {
+fn chain_up_to(charters: &Charters, version: u32) -> Result<Charters> {
     let first = Charter::clone(&charters.chain()[0]);
     let later: Vec<_> = charters.chain()[1..]
         .iter()
@@ -272,7 +270,7 @@ fn chain_up_to(charters: &Charters, version: u32) -> Result<Charters, LedgerErro
 }
 
 /// The chain's documents and signatures; the first version has no signatures.
-fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>, LedgerError> {
+fn signed(ledger: &dyn Ledger, charters: &Charters) -> Result<Vec<SignedCharter>> {
     let mut all = Vec::with_capacity(charters.chain().len());
     for (index, charter) in charters.chain().iter().enumerate() {
         if index == 0 {

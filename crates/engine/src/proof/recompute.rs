@@ -14,7 +14,7 @@ use crate::ledger::rows::{
     EvidenceRow, ForkRow, HeadRow, LogRow, ScopeRow, StatementRow, StoredRow, measure,
 };
 use crate::ledger::{
-    Column, KEYS_END, Ledger, LedgerError, MemoryLedger, RowChange, decision_of, evidence_of,
+    Column, KEYS_END, Ledger, MemoryLedger, Result, RowChange, decision_of, evidence_of,
     feed_of_key, number_key, number_of_key, pages,
 };
 use crate::replica::{Input, Replica, corrupt_charter, signed_charters};
@@ -58,12 +58,12 @@ pub trait Scratch: Ledger {
     /// Writes rows. They need not be durable.
     ///
     /// # Errors
-    /// [`LedgerError::Storage`], which ends the recomputation.
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError>;
+    /// [`LedgerError::Storage`](crate::ledger::LedgerError::Storage), which ends the recomputation.
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<()>;
 }
 
 impl Scratch for MemoryLedger {
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError> {
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<()> {
         self.apply(rows);
         Ok(())
     }
@@ -74,13 +74,13 @@ impl Scratch for MemoryLedger {
 /// earlier than the records' times.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn recompute(
     ledger: &dyn Ledger,
     fresh: &mut dyn Scratch,
     first: Charter,
     now: Time,
-) -> Result<Recomputed, LedgerError> {
+) -> Result<Recomputed> {
     let feed = first.members.iter().find_map(|(member, state)| {
         let number = state.feeds.keys().next()?;
         Some(FeedId {
@@ -129,7 +129,7 @@ struct Recomputation<'a> {
 }
 
 impl Recomputation<'_> {
-    fn step(&mut self, mut inputs: Vec<Input>) -> Result<(), LedgerError> {
+    fn step(&mut self, mut inputs: Vec<Input>) -> Result<()> {
         loop {
             let step = self
                 .replica
@@ -149,7 +149,7 @@ impl Recomputation<'_> {
 
     /// Applies charters and proofs of forks first: their effect does not depend on when they
     /// arrive.
-    fn begin(&mut self) -> Result<(), LedgerError> {
+    fn begin(&mut self) -> Result<()> {
         let charters = signed_charters(self.ledger, 0)?;
         // As if from a peer, because an operator's conflicting versions are refused.
         let from = *self
@@ -190,7 +190,7 @@ impl Recomputation<'_> {
 
     /// Accepts the records of the log that are new; then, if a feed follows another branch than the
     /// ledger's, the whole log once more.
-    fn catch_up(&mut self) -> Result<(), LedgerError> {
+    fn catch_up(&mut self) -> Result<()> {
         self.accept_from(self.read_through)?;
         for _ in 1..MAX_PASSES {
             if self.heads_differ()?.is_empty() {
@@ -201,7 +201,7 @@ impl Recomputation<'_> {
         Ok(())
     }
 
-    fn accept_from(&mut self, after: u64) -> Result<(), LedgerError> {
+    fn accept_from(&mut self, after: u64) -> Result<()> {
         for page in pages(
             self.ledger,
             Column::Log,
@@ -247,7 +247,7 @@ impl Recomputation<'_> {
             .map_err(|error| error.to_string())
     }
 
-    fn last_arrival(&self, after: u64) -> Result<u64, LedgerError> {
+    fn last_arrival(&self, after: u64) -> Result<u64> {
         let rows = self
             .ledger
             .range_from(Column::Log, &number_key(after + 1), 1)?;
@@ -257,7 +257,7 @@ impl Recomputation<'_> {
             .unwrap_or(after))
     }
 
-    fn heads_differ(&self) -> Result<Vec<Difference>, LedgerError> {
+    fn heads_differ(&self) -> Result<Vec<Difference>> {
         let mut differ = Vec::new();
         for (key, value) in self.ledger.all(Column::Heads)? {
             let Some(feed) = feed_of_key(&key) else {
@@ -277,7 +277,7 @@ impl Recomputation<'_> {
         Ok(differ)
     }
 
-    fn compare(&mut self) -> Result<Recomputed, LedgerError> {
+    fn compare(&mut self) -> Result<Recomputed> {
         let mut result = Recomputed {
             records: self.read_through,
             ..self.damaged.clone()
@@ -308,7 +308,7 @@ impl Recomputation<'_> {
     }
 
     /// The next page of the keys under which either ledger has a decision or evidence.
-    fn subject_keys(&self, from: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+    fn subject_keys(&self, from: &[u8]) -> Result<Vec<Vec<u8>>> {
         let mut keys = BTreeSet::new();
         for ledger in [self.ledger, &*self.fresh] {
             for column in [Column::Decisions, Column::Evidence] {
@@ -320,7 +320,7 @@ impl Recomputation<'_> {
         Ok(keys.into_iter().take(MAX_ROWS_AT_ONCE).collect())
     }
 
-    fn subject_differs(&self, subject: SubjectTag) -> Result<Vec<Difference>, LedgerError> {
+    fn subject_differs(&self, subject: SubjectTag) -> Result<Vec<Difference>> {
         let mut differ = Vec::new();
         if evidence(self.ledger, subject)? != evidence(&*self.fresh, subject)? {
             differ.push(Difference::Evidence { subject });
@@ -342,7 +342,7 @@ impl Recomputation<'_> {
 
 /// The statements that are not erased, and do not only refer to erased ones: each node destroys
 /// content at its own time.
-fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, LedgerError> {
+fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow> {
     let mut row = evidence_of(ledger, subject)?.unwrap_or_default();
     row.statements.retain(|statement| !statement.erased);
     let placed = row
@@ -359,7 +359,7 @@ fn evidence(ledger: &dyn Ledger, subject: SubjectTag) -> Result<EvidenceRow, Led
 }
 
 /// The consortium's decision, without the fields about its journaling.
-fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow, LedgerError> {
+fn decision(ledger: &dyn Ledger, subject: SubjectTag) -> Result<ScopeRow> {
     let row = decision_of(ledger, subject)?;
     let mut scope = row.and_then(|row| row.consortium).unwrap_or_default();
     scope.journaled_measure = 0;

@@ -95,7 +95,7 @@ use interlock_types::claims::CharterClaim;
 use interlock_types::claims::SignedHead;
 
 use crate::ledger::rows::{CountersRow, LastBackupRow, RefusalsRow};
-use crate::ledger::{Changes, Column, Ledger, LedgerError, MetaKey};
+use crate::ledger::{Changes, Column, Ledger, MetaKey, Result};
 use crate::local::{AuditEntry, CounterUse, append_audit};
 use decide::{Decisions, MeasureCounts};
 use member::loans::DefaultWatch;
@@ -150,13 +150,8 @@ impl Replica {
     /// Handles `inputs` in order, when this node's clock shows `clock`.
     ///
     /// # Errors
-    /// [`LedgerError`] when the ledger cannot be read. The replica must not be used again then.
-    pub fn step(
-        &mut self,
-        ledger: &dyn Ledger,
-        clock: Time,
-        inputs: Vec<Input>,
-    ) -> Result<Step, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError) when the ledger cannot be read. The replica must not be used again then.
+    pub fn step(&mut self, ledger: &dyn Ledger, clock: Time, inputs: Vec<Input>) -> Result<Step> {
         let counts_before = self.decisions.counts;
         let (now, mut work) = self.begin_step(ledger, clock, &inputs)?;
         let mut requests = self.handle_inputs(inputs, clock, &mut work)?;
@@ -214,7 +209,7 @@ impl Replica {
         ledger: &'a dyn Ledger,
         clock: Time,
         inputs: &[Input],
-    ) -> Result<(Time, Work<'a>), LedgerError> {
+    ) -> Result<(Time, Work<'a>)> {
         // First, so that the confirmation does not cover a jump that this step detects.
         if inputs
             .iter()
@@ -249,7 +244,7 @@ impl Replica {
         inputs: Vec<Input>,
         clock: Time,
         work: &mut Work<'_>,
-    ) -> Result<Requests, LedgerError> {
+    ) -> Result<Requests> {
         let own_before = self.feeds.heads.sequence(self.feeds.own);
         let signed_before = self.feeds.heads.time(self.feeds.own);
         let mut requests = Requests::default();
@@ -286,7 +281,7 @@ impl Replica {
         input: Input,
         requests: &mut Requests,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let Self {
             feeds,
             publisher,
@@ -420,11 +415,7 @@ impl Replica {
     }
 
     /// Runs the writes that may sign records, including those that the node makes by itself.
-    fn run_signing_writes(
-        &mut self,
-        requests: &mut Requests,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn run_signing_writes(&mut self, requests: &mut Requests, work: &mut Work<'_>) -> Result<()> {
         let mut executor = self.executor(work);
         executor.run(WritePhase::Packed, &mut requests.writes)?;
         executor.run(WritePhase::Loans, &mut requests.writes)?;
@@ -435,7 +426,7 @@ impl Replica {
     }
 
     /// Updates the counter's outbox, and removes what is erased or has expired.
-    fn clean_up(&mut self, requests: &Requests, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn clean_up(&mut self, requests: &Requests, work: &mut Work<'_>) -> Result<()> {
         let ticks = requests.ticks;
         let Self {
             feeds,
@@ -465,7 +456,7 @@ impl Replica {
     }
 
     /// Decides on the subjects that this step has touched, and on some that wait for a new decision.
-    fn decide_touched(&mut self, now: Time, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn decide_touched(&mut self, now: Time, work: &mut Work<'_>) -> Result<()> {
         let feeds = &self.feeds;
         revisit(&feeds.charters, work)?;
 
@@ -483,11 +474,7 @@ impl Replica {
     }
 
     /// Runs the writes and look-ups that sign nothing, once the decisions are up to date.
-    fn run_local_writes(
-        &mut self,
-        requests: &mut Requests,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn run_local_writes(&mut self, requests: &mut Requests, work: &mut Work<'_>) -> Result<()> {
         let writes = &mut requests.writes;
         self.executor(work).run(WritePhase::Customers, writes)?;
         for subject in &requests.looked_up {
@@ -501,7 +488,7 @@ impl Replica {
 
     /// Acts on a new charter version: decides every subject again if the version may change decisions, and
     /// raises the loss alarm if it voids records of this member.
-    fn check_charter(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn check_charter(&mut self, work: &mut Work<'_>) -> Result<()> {
         let newest = self.feeds.charters.newest();
         if newest.id() == self.checked_charter.id() {
             return Ok(());
@@ -523,7 +510,7 @@ impl Replica {
 
     /// Decides whether the rest of this step queues activity for a counter. If the charter needs one that
     /// this member cannot use yet, the activity waits in the outbox.
-    fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn follow_counter_terms(&mut self, work: &mut Work<'_>) -> Result<()> {
         let settings = &mut self.decisions.settings;
         let charters = &self.feeds.charters;
         // An unconfirmed jump of the clock must not make the switch permanent.
@@ -559,7 +546,7 @@ impl Replica {
         }
     }
 
-    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>, LedgerError> {
+    fn begin<'a>(&self, ledger: &'a dyn Ledger, now: Time) -> Result<Work<'a>> {
         let mode = self.decisions.settings.mode;
         let mut work = Work::new(ledger, now, self.counters, self.decisions.revisiting, mode);
         work.draft

@@ -12,7 +12,7 @@ use interlock_types::loss::LossRow;
 use interlock_types::not_signing::NotSigning;
 
 use crate::ledger::rows::{CountersRow, CustomerCountsRow};
-use crate::ledger::{Column, Ledger, LedgerError, timer_due, timer_key};
+use crate::ledger::{Column, Ledger, Result, timer_due, timer_key};
 use crate::mailbox::Mailbox;
 use crate::replica::Replica;
 use crate::replica::replication::accept::Feeds;
@@ -286,8 +286,8 @@ impl Replica {
     /// When the earliest timer in `ledger` is due, in the replica's [time](Self::time).
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn next_due(&self, ledger: &dyn Ledger) -> Result<Option<Time>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn next_due(&self, ledger: &dyn Ledger) -> Result<Option<Time>> {
         let from = timer_key(self.decisions.fired_through, SubjectTag([0; 32]));
         let first = ledger.range_from(Column::Timers, &from, 1)?;
         Ok(first.first().and_then(|(key, _)| timer_due(key)))

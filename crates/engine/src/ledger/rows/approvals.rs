@@ -4,7 +4,7 @@ use interlock_record::{SubjectTag, Time};
 use prost::Message;
 
 use super::{ActRow, LoanIdentifierRow};
-use crate::ledger::{APPROVALS, Ledger, LedgerError, approval_key, row, rows_under};
+use crate::ledger::{APPROVALS, Ledger, Result, approval_key, row, rows_under};
 
 /// A request for approval. It exists until it is approved, rejected or expired.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -62,16 +62,16 @@ impl ApprovalRow {
     /// The request with this id, if it is pending at `now`.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>> {
         Ok(row::<Self>(ledger, &approval_key(id))?.filter(|it| !it.is_expired(now)))
     }
 
     /// The requests that can still be approved at `now`, the oldest first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>> {
         let mut rows = Self::stored(ledger)?;
         rows.retain(|it| !it.is_expired(now) && it.superseded_by.is_none());
         Ok(rows)
@@ -90,7 +90,7 @@ impl ApprovalRow {
     }
 
     /// All requests, including expired ones that have not been removed yet.
-    pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
+    pub(crate) fn stored(ledger: &dyn Ledger) -> Result<Vec<Self>> {
         rows_under(ledger, APPROVALS)
     }
 

@@ -5,7 +5,7 @@ use interlock_types::loans::LoanState;
 use prost::Message;
 
 use super::{CustomerRow, LoanIdentifierRow};
-use crate::ledger::{Ledger, LedgerError, row, rows_under};
+use crate::ledger::{Ledger, Result, row, rows_under};
 
 /// The key prefix in the column `meta`.
 const PREFIX: &[u8] = b"pending-change/";
@@ -211,16 +211,16 @@ impl PendingChangeRow {
     /// The request with this id, if it is pending at `now`.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn find(ledger: &dyn Ledger, id: u64, now: Time) -> Result<Option<Self>> {
         Ok(row::<Self>(ledger, &Self::key(id))?.filter(|it| it.is_pending(now)))
     }
 
     /// The requests that are pending at `now`, the oldest first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn pending(ledger: &dyn Ledger, now: Time) -> Result<Vec<Self>> {
         let mut rows = rows_under::<Self>(ledger, PREFIX)?;
         rows.retain(|it| it.is_pending(now));
         Ok(rows)

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Digest, Measure, StatementId, SubjectTag, Time};
 
 use super::measure;
-use crate::ledger::{CHECKS, Column, Ledger, LedgerError, decode_all, end_of_prefix, rows_under};
+use crate::ledger::{CHECKS, Column, Ledger, Result, decode_all, end_of_prefix, rows_under};
 
 /// A page has this many rows, and the remaining ones of its last tag.
 const ROWS_PER_PAGE: usize = 512;
@@ -174,21 +174,21 @@ impl CheckRow {
     /// The stored checks under a tag, the oldest first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>> {
         rows_under(ledger, &[CHECKS, tag].concat())
     }
 
     /// The [current](Self::current) checks under these tags, including those in `unwritten`.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn of_person(
         ledger: &dyn Ledger,
         tags: impl IntoIterator<Item = SubjectTag>,
         unwritten: Vec<Self>,
         now: Time,
-    ) -> Result<Vec<Self>, LedgerError> {
+    ) -> Result<Vec<Self>> {
         let mut rows = unwritten;
         for tag in tags {
             rows.extend(Self::under(ledger, &tag.0)?);
@@ -244,8 +244,8 @@ impl CheckPage {
     /// Reads the first tags that are not less than `from`.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn read(ledger: &dyn Ledger, from: &[u8]) -> Result<Self, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn read(ledger: &dyn Ledger, from: &[u8]) -> Result<Self> {
         let start = [CHECKS, from].concat();
         let end = end_of_prefix(CHECKS);
         let rows = ledger.range(Column::Retention, &start, &end, ROWS_PER_PAGE)?;

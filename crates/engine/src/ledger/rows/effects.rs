@@ -6,7 +6,7 @@ use interlock_record::{Measure, Time};
 use interlock_types::effects::EffectRow;
 use prost::Message;
 
-use crate::ledger::{Column, Ledger, LedgerError, decode_all, end_of_prefix, pages};
+use crate::ledger::{Column, Ledger, Result, decode_all, end_of_prefix, pages};
 use crate::local::LEAST_GUARDED;
 
 /// How many links are read at once. Each has the tags of one batch.
@@ -91,11 +91,11 @@ impl AuditLinkRow {
     /// The ids of the imports and requests that are linked to any of these tags or statement ids.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn find(
         ledger: &dyn Ledger,
         names: impl Iterator<Item = [u8; 32]>,
-    ) -> Result<BTreeSet<u64>, LedgerError> {
+    ) -> Result<BTreeSet<u64>> {
         let wanted: Vec<_> = names.map(Self::prefix).collect();
         let end = end_of_prefix(Self::PREFIX);
         let mut ids = BTreeSet::new();

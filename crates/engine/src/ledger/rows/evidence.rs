@@ -7,7 +7,7 @@ use interlock_rules::evidence::PositionedStatement;
 use super::StoredRow;
 use super::compact::{Reader, Writer};
 use super::packed::{pack, unpack};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, LedgerError, Result};
 
 /// An accepted statement and its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,7 +65,7 @@ impl StatementRow {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    pub fn placed(&self) -> Result<PositionedStatement, LedgerError> {
+    pub fn placed(&self) -> Result<PositionedStatement> {
         let statement = Statement::reread(&self.statement).ok_or_else(|| {
             LedgerError::corrupt(Column::Evidence, "a statement that does not decode")
         })?;
@@ -88,7 +88,7 @@ impl StatementRow {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    pub fn from_bytes(column: Column, bytes: &[u8]) -> Result<Self, LedgerError> {
+    pub fn from_bytes(column: Column, bytes: &[u8]) -> Result<Self> {
         let mut from = Reader::new(bytes);
         match Self::read(None, &mut from) {
             Some(row) if from.is_empty() => Ok(row),
@@ -184,7 +184,7 @@ fn read_all(
     column: Column,
     bytes: &[u8],
     subject: Option<SubjectTag>,
-) -> Result<Vec<StatementRow>, LedgerError> {
+) -> Result<Vec<StatementRow>> {
     let mut from = Reader::new(bytes);
     let mut statements = Vec::new();
     while !from.is_empty() {
@@ -214,7 +214,7 @@ impl EvidenceRow {
     }
 
     /// Whether an encoded row has a statement at this position.
-    pub(crate) fn has(bytes: &[u8], position: Position) -> Result<bool, LedgerError> {
+    pub(crate) fn has(bytes: &[u8], position: Position) -> Result<bool> {
         let mut from = Reader::new(bytes);
         while !from.is_empty() {
             let other = StatementRow::skip(&mut from);
@@ -231,7 +231,7 @@ impl EvidenceRow {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    pub fn from_bytes(subject: SubjectTag, bytes: &[u8]) -> Result<Self, LedgerError> {
+    pub fn from_bytes(subject: SubjectTag, bytes: &[u8]) -> Result<Self> {
         Ok(Self {
             statements: read_all(Column::Evidence, bytes, Some(subject))?,
         })
@@ -245,7 +245,7 @@ impl EvidenceRow {
         subject: SubjectTag,
         mut bytes: Vec<u8>,
         row: &StatementRow,
-    ) -> Result<Option<Vec<u8>>, LedgerError> {
+    ) -> Result<Option<Vec<u8>>> {
         let mut from = Reader::new(&bytes);
         let mut place = 0;
         while !from.is_empty() {
@@ -281,7 +281,7 @@ impl StoredRow for AwaitedRow {
         write_all(&self.by, None)
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn decode(bytes: &[u8]) -> Result<Self> {
         Ok(Self {
             by: read_all(Self::COLUMN, bytes, None)?,
         })
@@ -306,7 +306,7 @@ impl StoredRow for ErasureRow {
         bytes
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn decode(bytes: &[u8]) -> Result<Self> {
         let (done, erases) = bytes
             .split_first()
             .ok_or_else(|| LedgerError::corrupt(Self::COLUMN, "an empty row"))?;
@@ -336,7 +336,7 @@ impl StoredRow for DisputeDayRow {
         out.into_bytes()
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn decode(bytes: &[u8]) -> Result<Self> {
         let mut from = Reader::new(bytes);
         let subject = from.bytes().map(SubjectTag::from_slice);
         let dispute = StatementRow::read(None, &mut from);

@@ -3,7 +3,7 @@
 use interlock_types::effects::{ImportFile, ImportKind, MeasureChangeRow};
 use prost::{Enumeration, Message};
 
-use crate::ledger::{Column, Ledger, LedgerError, decode_all, end_of_prefix, row};
+use crate::ledger::{Column, Ledger, Result, decode_all, end_of_prefix, row};
 
 const PREFIX: &[u8] = b"import/";
 
@@ -104,16 +104,16 @@ impl ImportRow {
     /// The import with this id.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn find(ledger: &dyn Ledger, id: u64) -> Result<Option<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn find(ledger: &dyn Ledger, id: u64) -> Result<Option<Self>> {
         row(ledger, &Self::key(id))
     }
 
     /// At most `limit` imports whose ids are at most `last`, the newest first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn list(ledger: &dyn Ledger, last: u64, limit: usize) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn list(ledger: &dyn Ledger, last: u64, limit: usize) -> Result<Vec<Self>> {
         let rows = ledger.range(
             Column::Meta,
             &Self::key(last),
@@ -131,8 +131,8 @@ impl ImportRow {
     /// The later imports of exactly the same rows, the newest first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn repeats(&self, ledger: &dyn Ledger) -> Result<Vec<Self>> {
         let rows = ledger.range(Column::Meta, PREFIX, &Self::key(self.id), usize::MAX)?;
         let mut later = decode_all::<Self>(&rows)?;
         later.retain(|it| it.is_repeat_of(self));
@@ -140,10 +140,7 @@ impl ImportRow {
     }
 
     /// Whether an earlier import of exactly the same rows has been undone since this one began.
-    pub(crate) fn repeats_an_undone_import(
-        &self,
-        ledger: &dyn Ledger,
-    ) -> Result<bool, LedgerError> {
+    pub(crate) fn repeats_an_undone_import(&self, ledger: &dyn Ledger) -> Result<bool> {
         let earlier = Self::list(ledger, self.id.saturating_sub(1), usize::MAX)?;
         Ok(earlier.iter().any(|it| self.is_undone_with(it)))
     }

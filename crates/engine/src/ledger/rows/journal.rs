@@ -2,7 +2,7 @@
 
 use prost::Message;
 
-use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Ledger, MetaKey, Result, row};
 
 /// One journal entry, or several: one for each of several statements of a record, or a batch of changed
 /// measures. Which fields are set depends on the kind.
@@ -219,7 +219,7 @@ impl CountersRow {
     ///
     /// # Errors
     /// If the ledger cannot be read.
-    pub fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub fn read(ledger: &dyn Ledger) -> Result<Self> {
         Ok(row(ledger, MetaKey::Counters.bytes())?.unwrap_or_default())
     }
 }

@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{CheckRow, CheckSummary, LoanRow};
 use crate::ledger::{
-    Column, LOAN_CHECKS, Ledger, LedgerError, decode_all, end_of_prefix, loan_key, row, rows_under,
+    Column, LOAN_CHECKS, Ledger, Result, decode_all, end_of_prefix, loan_key, row, rows_under,
 };
 use crate::local::IdentifierTags;
 
@@ -90,12 +90,8 @@ impl LoanCheckRow {
     /// The summary of the loan with this key, if the loan still keeps it.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn of_loan(
-        ledger: &dyn Ledger,
-        key: &[u8],
-        loan: &LoanRow,
-    ) -> Result<Option<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn of_loan(ledger: &dyn Ledger, key: &[u8], loan: &LoanRow) -> Result<Option<Self>> {
         for tag in loan.identifiers.iter().flat_map(|it| &it.tags) {
             let stored = row::<Self>(ledger, &[LOAN_CHECKS, tag.as_slice(), key].concat())?;
             if stored.as_ref().is_some_and(|it| it.is_kept_by(loan)) {
@@ -111,7 +107,7 @@ impl LoanCheckRow {
         key: &[u8],
         loan: &LoanRow,
         now: Time,
-    ) -> Result<Option<Self>, LedgerError> {
+    ) -> Result<Option<Self>> {
         if loan.granted_before() < Some(now.minus(MATCHED_FOR).micros()) {
             return Ok(None);
         }
@@ -181,19 +177,16 @@ impl LoanCheckRow {
     /// The summaries of the checks under a tag.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn under(ledger: &dyn Ledger, tag: &[u8]) -> Result<Vec<Self>> {
         rows_under(ledger, &[LOAN_CHECKS, tag].concat())
     }
 
     /// Some summaries from a key on, and the key at which the next page starts.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn page(
-        ledger: &dyn Ledger,
-        from: &[u8],
-    ) -> Result<(Vec<Self>, Option<Vec<u8>>), LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn page(ledger: &dyn Ledger, from: &[u8]) -> Result<(Vec<Self>, Option<Vec<u8>>)> {
         let mut rows = ledger.range(
             Column::Retention,
             from,

@@ -4,7 +4,7 @@ use interlock_types::loss::LossRow;
 use prost::Message;
 
 use super::LoanIdentifierRow;
-use crate::ledger::{Ledger, LedgerError, row};
+use crate::ledger::{Ledger, Result, row};
 
 /// The extent of the outbox. Items are numbered from 1.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
@@ -229,8 +229,8 @@ impl OutboxRow {
     /// The stored extent.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn read(ledger: &dyn Ledger) -> Result<Self> {
         Ok(row(ledger, Self::KEY)?.unwrap_or_default())
     }
 }

@@ -4,7 +4,7 @@ use interlock_types::loss::LossRow;
 use prost::Message as _;
 
 use super::{FeedActivityRef, LoanIdentifierRow, OutboxItem};
-use crate::ledger::{Column, Ledger, LedgerError};
+use crate::ledger::{Column, Ledger, Result};
 
 /// A write that waits for the counter. [`OutboxItem`] describes the fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -154,8 +154,8 @@ impl QueuedItem {
     /// The item with this key, or `None` if it is missing or cannot be decoded.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn read(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn read(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<Self>> {
         Ok(ledger
             .get(Column::Meta, key)?
             .and_then(|bytes| Self::decode(&bytes)))

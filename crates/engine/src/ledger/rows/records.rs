@@ -5,7 +5,7 @@ use prost::Message;
 use prost::encoding::{DecodeContext, decode_key, decode_varint, skip_field};
 
 use super::{COMPACT, packed};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, LedgerError, Result};
 
 /// A record as it arrived.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -40,7 +40,7 @@ impl LogRow {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    pub fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
+    pub fn verified(&self) -> Result<VerifiedRecord> {
         SignedRecord::decode(&self.record)
             .and_then(VerifiedRecord::from_trusted_store)
             .map_err(|error| LedgerError::corrupt(Column::Log, error))
@@ -51,7 +51,7 @@ impl LogRow {
 pub(crate) struct EncodedLogRow(Vec<u8>);
 
 impl EncodedLogRow {
-    pub(crate) fn new(stored: Vec<u8>) -> Result<Self, LedgerError> {
+    pub(crate) fn new(stored: Vec<u8>) -> Result<Self> {
         let [COMPACT, rest @ ..] = &stored[..] else {
             return Ok(Self(stored));
         };
@@ -61,7 +61,7 @@ impl EncodedLogRow {
     }
 
     /// A statement's entry, and its element of [`LogRow::cases`], which is empty if there is none.
-    pub(crate) fn entry(&self, index: u32) -> Result<Option<(StoredEntry, Vec<u8>)>, LedgerError> {
+    pub(crate) fn entry(&self, index: u32) -> Result<Option<(StoredEntry, Vec<u8>)>> {
         let damaged = |error| LedgerError::corrupt(Column::Log, error);
         let mut rest = &self.0[..];
         let mut record = &[][..];
@@ -84,7 +84,7 @@ impl EncodedLogRow {
             .map(|it| (it, case.to_vec())))
     }
 
-    pub(crate) fn verified(&self) -> Result<VerifiedRecord, LedgerError> {
+    pub(crate) fn verified(&self) -> Result<VerifiedRecord> {
         LogRow::decode(&self.0[..])
             .map_err(|error| LedgerError::corrupt(Column::Log, error))?
             .verified()

@@ -7,7 +7,7 @@ use interlock_record::Time;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::{Column, Draft, Ledger, LedgerError, row};
+use crate::ledger::{Column, Draft, Ledger, Result, row};
 
 /// The most loans that are remembered. Every batch of reports reads the row.
 pub const MAX_REFUSED_LOANS: usize = 1_000;
@@ -76,8 +76,8 @@ impl RefusalsRow {
     /// The stored row, without the refusals that have expired.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn read(ledger: &dyn Ledger, now: Time) -> Result<Self, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn read(ledger: &dyn Ledger, now: Time) -> Result<Self> {
         let mut refusals: Self = row(ledger, Self::KEY)?.unwrap_or_default();
         refusals.expire(now);
         Ok(refusals)
@@ -98,11 +98,7 @@ impl RefusalsRow {
     }
 
     /// Stores new refusals.
-    pub(crate) fn add(
-        refused: &RefusedReports,
-        now: Time,
-        draft: &mut Draft<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn add(refused: &RefusedReports, now: Time, draft: &mut Draft<'_>) -> Result<()> {
         let renewed = |count, as_of: Time, earlier: Option<&Refusal>| Refusal {
             count,
             as_of: as_of.micros(),

@@ -4,7 +4,7 @@ use interlock_record::Position;
 use interlock_types::loss::LossRow;
 use prost::Message;
 
-use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Ledger, MetaKey, Result, row};
 
 /// A restore that is not finished: columns must still be rebuilt from the log.
 #[derive(Clone, PartialEq, Eq, Message)]
@@ -142,8 +142,8 @@ impl RetentionRow {
 /// The stored loss, if it degrades the node until the lost writes are resent and it is acknowledged.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn loss_awaiting_replay(ledger: &dyn Ledger) -> Result<Option<LossRow>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn loss_awaiting_replay(ledger: &dyn Ledger) -> Result<Option<LossRow>> {
     Ok(row::<LossRow>(ledger, MetaKey::Loss.bytes())?.filter(|it| it.degrades))
 }
 

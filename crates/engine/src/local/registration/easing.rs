@@ -3,7 +3,7 @@
 use interlock_record::{Measure, SubjectTag};
 
 use super::{ActKind, ActionFate, ActionMove, Planner, Tags};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::ActRow;
 use crate::local::{LEAST_GUARDED, MAX_OVERRIDE, read_tags};
 
@@ -28,7 +28,7 @@ impl Planner<'_> {
         kind: ActKind,
         source: SubjectTag,
         act: &ActRow,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let measure = act.measure();
         let audit = act.audit;
         // Under four eyes, nobody has approved the action for an added document.
@@ -76,7 +76,7 @@ impl Planner<'_> {
 
     /// Whether an action is an override that eases nothing for the new identifiers, and was not taken
     /// to spare the earlier ones.
-    pub(super) fn restricts(&self, kind: ActKind, act: &ActRow) -> Result<bool, LedgerError> {
+    pub(super) fn restricts(&self, kind: ActKind, act: &ActRow) -> Result<bool> {
         let mut decided = Measure::None;
         for tag in self.new.row.subjects() {
             decided = decided.max(self.decided(tag)?);

@@ -1,13 +1,13 @@
 //! Decides which identifiers identify the customer, and whether they are still the same person.
 
 use super::{IdentifierTags, Planner, Tags};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{ActRow, CustomerRow};
 
 impl Planner<'_> {
     /// Whether an action reached a customer without a document only through an identifier that they
     /// share with another such customer.
-    pub(super) fn may_be_anothers(&self, act: &ActRow, holder: &Tags) -> Result<bool, LedgerError> {
+    pub(super) fn may_be_anothers(&self, act: &ActRow, holder: &Tags) -> Result<bool> {
         if act.customer.as_deref() == Some(self.new.reference)
             || self.old.has_document()
             || self.new.row.documents().any(|tag| holder.contains(&tag))
@@ -35,7 +35,7 @@ impl Planner<'_> {
     }
 
     /// The new documents; without one, the identifiers that no other customer has, or else all.
-    pub(super) fn identity(&self) -> Result<Vec<IdentifierTags>, LedgerError> {
+    pub(super) fn identity(&self) -> Result<Vec<IdentifierTags>> {
         let all = self.new.row.as_registered();
         let mut found = self.documents.clone();
         if found.is_empty() {
@@ -61,7 +61,7 @@ impl Planner<'_> {
         holder - &shared.flat_map(|it| it.all.iter().copied()).collect()
     }
 
-    pub(super) fn is_exclusive(&self, identifier: &IdentifierTags) -> Result<bool, LedgerError> {
+    pub(super) fn is_exclusive(&self, identifier: &IdentifierTags) -> Result<bool> {
         Ok(self
             .other_accounts(identifier.all.iter().copied())?
             .is_empty())

@@ -3,7 +3,7 @@
 use interlock_record::SubjectTag;
 
 use super::{ActKind, ActionFate, ActionMove, Planner, RegistrationKind, Tags};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{ActRow, LocalRow};
 use crate::local::{IdentifierTags, LEAST_GUARDED, read_tags, tag_bytes};
 
@@ -17,7 +17,7 @@ impl Planner<'_> {
         kind: ActKind,
         source: SubjectTag,
         act: &ActRow,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let holder = read_tags(&act.holder);
         let covered = &read_tags(&act.covers) | &Tags::from([source]);
         let is_correction = self.new.kind == RegistrationKind::Correction;
@@ -138,7 +138,7 @@ impl Planner<'_> {
 
     /// Whether the real identifiers that an action covers are this customer's, and nobody else's. Strangers
     /// share a placeholder, so having it does not make the action theirs.
-    fn is_only_owner(&self, covered: &Tags) -> Result<bool, LedgerError> {
+    fn is_only_owner(&self, covered: &Tags) -> Result<bool> {
         let mut owners = Vec::new();
         for tag in covered.difference(&self.settings.placeholders) {
             owners.extend(self.local(*tag)?.customers);
@@ -153,7 +153,7 @@ impl Planner<'_> {
         kind: ActKind,
         (act, covered): (&ActRow, &Tags),
         own: Option<ActRow>,
-    ) -> Result<Option<(ActionFate, SubjectTag)>, LedgerError> {
+    ) -> Result<Option<(ActionFate, SubjectTag)>> {
         let mut right: Tags = self.new.row.subjects().collect();
         for account in self.other_accounts(self.new.row.documents())? {
             right.extend(account.subjects());
@@ -199,12 +199,7 @@ impl Planner<'_> {
 
     /// The tags to store an action under. It never replaces another, and gives way to a later one,
     /// unless both are overrides and each has its own customer.
-    fn targets(
-        &self,
-        kind: ActKind,
-        act: &ActRow,
-        identity: &[IdentifierTags],
-    ) -> Result<Tags, LedgerError> {
+    fn targets(&self, kind: ActKind, act: &ActRow, identity: &[IdentifierTags]) -> Result<Tags> {
         let mut targets = Tags::new();
         for identifier in identity {
             // On a phone, card or device that others have too, the action would reach them.

@@ -4,14 +4,14 @@ use interlock_record::{Measure, SubjectTag};
 
 use super::{ActKind, Planner, Tags};
 use crate::ledger::rows::{ActRow, CustomerRow, DecisionRow, LocalRow};
-use crate::ledger::{LedgerError, customer_key, row};
+use crate::ledger::{Result, customer_key, row};
 
 impl Planner<'_> {
     /// The other customers who have one of these tags.
     pub(super) fn other_accounts(
         &self,
         tags: impl Iterator<Item = SubjectTag>,
-    ) -> Result<Vec<CustomerRow>, LedgerError> {
+    ) -> Result<Vec<CustomerRow>> {
         let mut accounts = Vec::new();
         for tag in tags {
             for member in self.local(tag)?.customers {
@@ -33,7 +33,7 @@ impl Planner<'_> {
         audit: u64,
         under: &Tags,
         act: Option<&ActRow>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for tag in under {
             if self
                 .stored(kind, *tag)?
@@ -47,11 +47,7 @@ impl Planner<'_> {
     }
 
     /// The actions of one kind under a tag, including displaced ones.
-    pub(super) fn stored(
-        &self,
-        kind: ActKind,
-        tag: SubjectTag,
-    ) -> Result<Vec<ActRow>, LedgerError> {
+    pub(super) fn stored(&self, kind: ActKind, tag: SubjectTag) -> Result<Vec<ActRow>> {
         let local = self.local(tag)?;
         let displaced = super::displaced_actions(&local, kind).iter();
         Ok(displaced.chain(local.slot(kind).0).cloned().collect())
@@ -64,7 +60,7 @@ impl Planner<'_> {
         tag: SubjectTag,
         audit: u64,
         act: Option<&ActRow>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let mut local = self.local(tag)?;
         if kind == ActKind::Override {
             local.displaced.extend(local.overriding.take());
@@ -83,7 +79,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    pub(super) fn local(&self, tag: SubjectTag) -> Result<LocalRow, LedgerError> {
+    pub(super) fn local(&self, tag: SubjectTag) -> Result<LocalRow> {
         match self.planned.rows.get(&tag) {
             Some(planned) => Ok(planned.clone()),
             None => Ok(row(self.ledger, &tag.0)?.unwrap_or_default()),
@@ -91,7 +87,7 @@ impl Planner<'_> {
     }
 
     /// The measure that is announced or in force under a tag, whichever is more severe.
-    pub(super) fn decided(&self, tag: SubjectTag) -> Result<Measure, LedgerError> {
+    pub(super) fn decided(&self, tag: SubjectTag) -> Result<Measure> {
         let decision = row::<DecisionRow>(self.ledger, &tag.0)?.unwrap_or_default();
         let scope = decision.own.or(decision.consortium).unwrap_or_default();
         Ok(scope.announced(self.now).max(scope.in_force(self.now)))

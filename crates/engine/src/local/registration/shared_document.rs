@@ -7,7 +7,7 @@ use interlock_record::SubjectTag;
 
 use super::{ActKind, Planner, RegistrationKind, Tags};
 use crate::ledger::rows::{ActRow, CustomerRow};
-use crate::ledger::{LedgerError, customer_key, row};
+use crate::ledger::{Result, customer_key, row};
 use crate::local::read_tags;
 
 impl Planner<'_> {
@@ -16,7 +16,7 @@ impl Planner<'_> {
         &mut self,
         kind: ActKind,
         is_own: impl Fn(&ActRow) -> bool,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for tag in self.added_by_correction() {
             for mut act in self.stored(kind, tag)? {
                 let copies = &read_tags(&act.covers) | &Tags::from([tag]);
@@ -33,7 +33,7 @@ impl Planner<'_> {
     }
 
     /// This customer's action, marked as not taken for those who already have an added document.
-    pub(super) fn marked_as_own(&self, kind: ActKind, act: &ActRow) -> Result<ActRow, LedgerError> {
+    pub(super) fn marked_as_own(&self, kind: ActKind, act: &ActRow) -> Result<ActRow> {
         let mut marked = act.clone();
         let mut reached = Vec::new();
         for tag in read_tags(&act.holder) {
@@ -59,11 +59,7 @@ impl Planner<'_> {
     }
 
     /// The other customers with one of these tags for whom an action may have been taken.
-    pub(super) fn possible_owners(
-        &self,
-        act: &ActRow,
-        under: &Tags,
-    ) -> Result<Vec<CustomerRow>, LedgerError> {
+    pub(super) fn possible_owners(&self, act: &ActRow, under: &Tags) -> Result<Vec<CustomerRow>> {
         let holder = read_tags(&act.holder);
         let mut owners = Vec::new();
         for tag in under

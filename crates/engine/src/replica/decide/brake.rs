@@ -10,8 +10,8 @@ use interlock_record::{Measure, Span, SubjectTag, Time};
 
 use crate::ledger::rows::{ActRow, BrakeRow, BrakeWindowRow, CustomerRow, LocalRow, ScopeRow};
 use crate::ledger::{
-    BRAKE_WINDOW, Column, Ledger, LedgerError, MetaKey, brake_window_key, braked_key, customer_key,
-    row, rows_under,
+    BRAKE_WINDOW, Column, Ledger, MetaKey, Result, brake_window_key, braked_key, customer_key, row,
+    rows_under,
 };
 use crate::local::{Applied, AppliedReason, BrakeSettings, LEAST_BRAKED};
 use crate::replica::step::interface::BrakeState;
@@ -50,7 +50,7 @@ impl Newly<'_> {
 }
 
 impl Brake {
-    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let row = row::<BrakeRow>(ledger, MetaKey::Brake.bytes())?.unwrap_or_default();
         let mut window = BTreeMap::new();
         for BrakeWindowRow { at, customers } in rows_under(ledger, BRAKE_WINDOW)? {
@@ -73,7 +73,7 @@ impl Brake {
         settings: Option<BrakeSettings>,
         newly: &Newly<'_>,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let &Newly {
             from,
             to,

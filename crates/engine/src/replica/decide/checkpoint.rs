@@ -16,7 +16,7 @@ use interlock_rules::evidence::{Evidence, Ids, PositionedStatement};
 use interlock_rules::timeline::{EvaluationContext, flags_at, over_at, timeline, timeline_after};
 
 use crate::ledger::rows::{LocalRow, ScopeRow, StatementRow};
-use crate::ledger::{Draft, LedgerError};
+use crate::ledger::{Draft, Result};
 use crate::replica::decide::{scope_row, without_entry_numbers};
 use crate::replica::evidence::index::{Eligibility, SubjectEvidence, subject_evidence_by};
 
@@ -88,7 +88,7 @@ impl Checkpoints {
         added: Option<&[StatementRow]>,
         eligibility: &mut Eligibility<'_>,
         draft: &Draft<'_>,
-    ) -> Result<Known, LedgerError> {
+    ) -> Result<Known> {
         if let Some(mut checkpoint) = self.take(subject)
             && let Some(added) = added
             && !has_simulated_flags(subject, draft)?
@@ -122,18 +122,14 @@ impl Checkpoints {
 }
 
 /// The decision with simulated flags needs all evidence.
-fn has_simulated_flags(subject: SubjectTag, draft: &Draft<'_>) -> Result<bool, LedgerError> {
+fn has_simulated_flags(subject: SubjectTag, draft: &Draft<'_>) -> Result<bool> {
     let local = draft.row::<LocalRow>(subject.as_bytes())?;
     Ok(local.is_some_and(|local| !local.simulated_flags.is_empty() || local.simulated.is_some()))
 }
 
 impl Checkpoint {
     /// Adds new statements; returns whether the decision can still go on from here.
-    fn add(
-        &mut self,
-        added: &[StatementRow],
-        eligibility: &mut Eligibility<'_>,
-    ) -> Result<bool, LedgerError> {
+    fn add(&mut self, added: &[StatementRow], eligibility: &mut Eligibility<'_>) -> Result<bool> {
         for row in added {
             let (placed, ineligible) = eligibility.check(row)?;
             // A dispute or an answer may name a flag that is not here.

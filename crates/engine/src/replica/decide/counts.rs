@@ -4,14 +4,14 @@
 use interlock_record::{Measure, Time};
 
 use crate::ledger::rows::{MeasureCountsRow, ScopeRow};
-use crate::ledger::{Draft, Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Draft, Ledger, MetaKey, Result, row};
 
 /// The number of subjects with each announced measure, indexed by the measure's number.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct MeasureCounts([u64; Measure::ALL.len()]);
 
 impl MeasureCounts {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let row: MeasureCountsRow =
             row(ledger, MetaKey::MeasureCounts.bytes())?.unwrap_or_default();
         let mut counts = Self::default();

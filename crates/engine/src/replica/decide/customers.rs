@@ -10,7 +10,7 @@ use interlock_rules::policy::Schedule;
 use crate::ledger::rows::{
     CustomerCountsRow, CustomerRow, EffectiveRow, LocalRow, StoredRow as _, measure,
 };
-use crate::ledger::{CUSTOMERS, Column, Ledger, LedgerError, customer_key, end_of_prefix, pages};
+use crate::ledger::{CUSTOMERS, Column, Ledger, Result, customer_key, end_of_prefix, pages};
 use crate::local::{AppliedReason, ApplyInputs, Profile, TagRows};
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
@@ -26,7 +26,7 @@ impl Decisions {
         &mut self,
         ledger: &dyn Ledger,
         charters: &Charters,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if charters.with_rival_peppers().is_empty() {
             return Ok(());
         }
@@ -46,7 +46,7 @@ impl Decisions {
         &mut self,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let touched = std::mem::take(&mut self.touched_customers);
         if touched.is_empty() {
             return Ok(());

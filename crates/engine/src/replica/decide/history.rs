@@ -4,7 +4,7 @@
 use interlock_record::{Measure, SubjectTag, Time};
 
 use crate::ledger::rows::{DecisionRow, EarlierRow, EffectiveRow, ScopeRow};
-use crate::ledger::{Column, LedgerError, history_key, with_history};
+use crate::ledger::{Column, Result, history_key, with_history};
 use crate::replica::step::work::Work;
 
 /// How many changes of the announced measure move to one row.
@@ -17,7 +17,7 @@ pub(super) fn align(
     old: &mut DecisionRow,
     (consortium, own): (&mut ScopeRow, &mut Option<ScopeRow>),
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let earlier = |scope: Option<&ScopeRow>| scope.and_then(|scope| scope.earlier.clone());
     let old_own = old.own.as_ref().or(old.consortium.as_ref());
     let new_own = own.as_ref().unwrap_or(&*consortium);

@@ -18,7 +18,7 @@ use sha2::{Digest as _, Sha256};
 use crate::ledger::rows::{
     DecisionRow, DisputeRow, LocalRow, ScopeRow, SettingsRow, StatementRow, measure,
 };
-use crate::ledger::{Column, DisputeOf, Ledger, LedgerError, MetaKey, dispute_key, row};
+use crate::ledger::{Column, DisputeOf, Ledger, MetaKey, Result, dispute_key, row};
 use crate::local::{Applied, AppliedReason, ApplyInputs, LocalSettings, Mode};
 use crate::replica::decide::brake::{Newly, WHILE_BRAKED};
 use crate::replica::decide::expiry::{end_acts, next_cleanup};
@@ -68,7 +68,7 @@ impl Decisions {
         &mut self,
         ledger: &dyn Ledger,
         settings: LocalSettings,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let known = row::<SettingsRow>(ledger, MetaKey::LocalSettings.bytes())?.unwrap_or_default();
         let digest = Digest::from_slice(&known.digest);
         let digest = digest.unwrap_or_else(|| LocalSettings::default().digest());
@@ -85,7 +85,7 @@ impl Decisions {
 
     /// Starts the re-evaluation of the subjects that a change of the settings concerns, and stores the
     /// new settings.
-    pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn note_settings(&mut self, work: &mut Work<'_>) -> Result<()> {
         if !self.settings_changed && self.changed_placeholders.is_empty() {
             return Ok(());
         }
@@ -126,7 +126,7 @@ impl Decisions {
         (before, found): (Option<LocalRow>, LocalEvidence),
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<LocalDecision, LedgerError> {
+    ) -> Result<LocalDecision> {
         let now = work.now;
         let policies = self.own_policies(charters);
         let mut local = before.clone().unwrap_or_default();
@@ -273,7 +273,7 @@ impl Decisions {
         local: Option<&LocalRow>,
         charters: &Charters,
         now: Time,
-    ) -> Result<LocalEvidence, LedgerError> {
+    ) -> Result<LocalEvidence> {
         let own = self.own_policies(charters);
         let members = charters.member_ids();
 

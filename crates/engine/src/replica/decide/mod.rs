@@ -16,7 +16,7 @@ use interlock_rules::timeline::{
 use crate::ledger::rows::{
     CustomerCountsRow, DecisionRow, EffectiveRow, LocalRow, ScopeRow, TransitionRow, measure,
 };
-use crate::ledger::{Column, Draft, Ledger, LedgerError, MetaKey, row, timer_key};
+use crate::ledger::{Column, Draft, Ledger, MetaKey, Result, row, timer_key};
 use crate::local::LocalSettings;
 use crate::replica::decide::brake::Brake;
 use crate::replica::decide::checkpoint::Checkpoints;
@@ -89,12 +89,12 @@ struct Stored {
 }
 
 impl Stored {
-    fn prefetch(subjects: &[SubjectTag], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    fn prefetch(subjects: &[SubjectTag], draft: &mut Draft<'_>) -> Result<()> {
         draft.prefetch(Column::Decisions, subjects)?;
         draft.prefetch(Column::Local, subjects)
     }
 
-    fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self, LedgerError> {
+    fn read(subject: SubjectTag, draft: &Draft<'_>) -> Result<Self> {
         Ok(Self {
             decision: draft.row(subject.as_bytes())?,
             local: draft.row(subject.as_bytes())?,
@@ -128,7 +128,7 @@ pub fn own_may_differ(charters: &Charters) -> bool {
 }
 
 impl Decisions {
-    pub(crate) fn read(ledger: &dyn Ledger, me: MemberId) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger, me: MemberId) -> Result<Self> {
         Ok(Self {
             me,
             settings: LocalSettings::default(),
@@ -172,7 +172,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         work.write_events();
         if work.revisits || std::mem::take(&mut work.voids_changed) {
             // The past of subjects that are not evaluated in this step may have changed.
@@ -303,7 +303,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let stored = Stored::read(subject, &work.draft)?;
         let evaluated =
             Evaluated::unchanged(stored.decision.as_ref().unwrap_or(&DecisionRow::default()));
@@ -328,7 +328,7 @@ impl Decisions {
         (stored, evaluated): (Stored, Evaluated),
         (charters, frontier): (&Charters, Digest),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let Evaluated {
             mut consortium,
             mut own,
@@ -432,11 +432,7 @@ impl Decisions {
 
 /// Whether the ledger can drop a decision: there is no evidence, and the local state only says which
 /// customers have the identifier.
-fn is_forgotten(
-    decided: &DecisionRow,
-    subject: SubjectTag,
-    draft: &Draft<'_>,
-) -> Result<bool, LedgerError> {
+fn is_forgotten(decided: &DecisionRow, subject: SubjectTag, draft: &Draft<'_>) -> Result<bool> {
     Ok(decided
         .consortium
         .as_ref()

@@ -2,7 +2,7 @@
 
 use interlock_record::SubjectTag;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::LocalRow;
 use crate::local::LocalSettings;
 use crate::replica::step::work::Work;
@@ -27,7 +27,7 @@ impl PlaceholderSweep {
     }
 
     /// The references of the next customers who have a placeholder.
-    pub(crate) fn next(&mut self, work: &Work<'_>) -> Result<Vec<String>, LedgerError> {
+    pub(crate) fn next(&mut self, work: &Work<'_>) -> Result<Vec<String>> {
         while let Some(tag) = self.tags.last() {
             let local = work.draft.row::<LocalRow>(&tag.0)?.unwrap_or_default();
             let references = local.customers.into_iter().map(|it| it.reference);

@@ -5,7 +5,7 @@ use interlock_record::{Span, SubjectTag, Time};
 use interlock_rules::policy::Schedule;
 
 use crate::ledger::rows::{LocalRow, QueueRow, ScopeRow};
-use crate::ledger::{Column, Ledger as _, LedgerError, evidence_of, timer_key};
+use crate::ledger::{Column, Ledger as _, Result, evidence_of, timer_key};
 use crate::local::{ApplyInputs, Proposal};
 use crate::replica::decide::Decisions;
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
@@ -22,7 +22,7 @@ impl Decisions {
         subject: SubjectTag,
         local: &LocalRow,
         work: &Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let is_applicant = local
             .looked_up_at
             .and_then(Time::from_micros)
@@ -57,7 +57,7 @@ pub(super) fn stranger_proposal(
 }
 
 /// Has everybody who is in the queue decided again.
-pub(crate) fn recheck_queue(work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn recheck_queue(work: &mut Work<'_>) -> Result<()> {
     for (key, _) in work.draft.all(Column::Queue)? {
         if let Some((_, subject)) = crate::ledger::timer_of_key(&key) {
             work.revisit(subject);

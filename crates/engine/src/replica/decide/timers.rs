@@ -6,7 +6,7 @@ use interlock_rules::charter::Charters;
 
 use super::{Decisions, Evaluated, Stored};
 use crate::ledger::{
-    Column, Ledger as _, LedgerError, MAX_BATCHED_TIMERS, timer_due, timer_key, timer_subjects,
+    Column, Ledger as _, MAX_BATCHED_TIMERS, Result, timer_due, timer_key, timer_subjects,
     timers_through,
 };
 use crate::replica::step::heads::Heads;
@@ -19,7 +19,7 @@ impl Decisions {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         work.write_events();
         let mut due = self.take_due_timers(work)?;
         if due.is_empty() || mutated(Mutant::TimersLost) {
@@ -50,10 +50,7 @@ impl Decisions {
     }
 
     /// Removes the rows of the earliest timers that are due, and returns those timers.
-    fn take_due_timers(
-        &mut self,
-        work: &mut Work<'_>,
-    ) -> Result<Vec<(Time, SubjectTag)>, LedgerError> {
+    fn take_due_timers(&mut self, work: &mut Work<'_>) -> Result<Vec<(Time, SubjectTag)>> {
         let limit = work.limits.step_timers;
         let to = timers_through(work.now);
         // Start after the fired timers: a range from the start would read their tombstones.

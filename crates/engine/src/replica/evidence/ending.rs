@@ -9,7 +9,7 @@ use interlock_rules::policy::Schedule;
 use interlock_rules::timeline::{Disputes, FlagDispute};
 
 use crate::ledger::rows::{DecisionRow, ScopeRow, TransitionRow, measure};
-use crate::ledger::{Ledger, LedgerError, decision_of};
+use crate::ledger::{Ledger, Result, decision_of};
 use crate::replica::evidence::index::{SubjectEvidence, subject_evidence};
 use crate::replica::step::interface::{EndCause, Ending};
 use crate::replica::step::journal::{JournalEvent, LocalEvent};
@@ -17,12 +17,12 @@ use crate::replica::step::journal::{JournalEvent, LocalEvent};
 /// Why the measure of a journal event ended, if the event ends one.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn ending_of(
     ledger: &dyn Ledger,
     charters: &Charters,
     event: &JournalEvent,
-) -> Result<Option<Ending>, LedgerError> {
+) -> Result<Option<Ending>> {
     let (subject, from, to, at) = match event {
         JournalEvent::Announced(it) | JournalEvent::Effective(it) => {
             (it.subject, it.from, it.to, it.at)
@@ -48,13 +48,13 @@ pub fn ending_of(
 /// Why the measure `from` ended at `at`; `None` if a person ended it, and not a decision.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn ending(
     ledger: &dyn Ledger,
     charters: &Charters,
     (subject, row): (SubjectTag, &DecisionRow),
     (from, at): (Measure, Time),
-) -> Result<Option<Ending>, LedgerError> {
+) -> Result<Option<Ending>> {
     let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else {
         return Ok(None);
     };

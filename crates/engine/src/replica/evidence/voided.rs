@@ -7,7 +7,7 @@ use interlock_rules::charter::Charter;
 use interlock_types::loss::MAX_VOIDED_RECORDS;
 
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::step::heads::verified_at;
 
 /// A record after the end of its feed.
@@ -25,12 +25,8 @@ pub struct VoidedRecord {
 /// skipped: an idle node writes them too, and no caller relies on them.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn voided_records(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    last: u64,
-) -> Result<Vec<VoidedRecord>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn voided_records(ledger: &dyn Ledger, feed: FeedId, last: u64) -> Result<Vec<VoidedRecord>> {
     let mut records = Vec::new();
     let mut sequence = last.saturating_add(1);
     while records.len() < MAX_VOIDED_RECORDS
@@ -64,7 +60,7 @@ pub(crate) fn is_request_voided(
     member: MemberId,
     charter: &Charter,
     ledger: &dyn Ledger,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     // The row does not name the feed; the record's time identifies it.
     for (feed, last) in charter.retired_feeds() {
         if feed.member == member

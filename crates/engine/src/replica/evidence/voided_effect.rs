@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_rules::evidence::PositionedStatement;
 use interlock_rules::timeline::timeline;
 
-use crate::ledger::{LedgerError, evidence_of};
+use crate::ledger::{Result, evidence_of};
 use crate::local::{Account, MeasureMoves};
 use crate::replica::evidence::index::{
     Ineligible, SearchLimits, SubjectEvidence, check_eligibility, recalled_subjects, subject_of,
@@ -41,12 +41,8 @@ pub struct VoidedEffect {
 /// The effect of ending `feed` at the record `last`.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn voided_effect(
-    reader: EvidenceReader<'_>,
-    feed: FeedId,
-    last: u64,
-) -> Result<VoidedEffect, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn voided_effect(reader: EvidenceReader<'_>, feed: FeedId, last: u64) -> Result<VoidedEffect> {
     // A history finds only its reader's own flags and repayments, so read as the feed's member.
     let reader = EvidenceReader {
         member: feed.member,
@@ -101,7 +97,7 @@ pub fn voided_effect(
 fn rises(
     reader: EvidenceReader<'_>,
     measures: &BTreeMap<SubjectTag, (Measure, Measure)>,
-) -> Result<MeasureMoves, LedgerError> {
+) -> Result<MeasureMoves> {
     let EvidenceReader {
         ledger,
         charters,
@@ -187,7 +183,7 @@ fn subjects_after(
     reader: EvidenceReader<'_>,
     feed: FeedId,
     last: u64,
-) -> Result<(BTreeSet<SubjectTag>, bool), LedgerError> {
+) -> Result<(BTreeSet<SubjectTag>, bool)> {
     let EvidenceReader {
         ledger, charters, ..
     } = reader;

@@ -8,7 +8,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::policy::Schedule;
 
 use crate::ledger::rows::{DecisionRow, ScopeRow, measure};
-use crate::ledger::{Ledger, LedgerError, decision_of, evidence_of};
+use crate::ledger::{Ledger, Result, decision_of, evidence_of};
 use crate::replica::evidence::ending::ending_in;
 use crate::replica::evidence::index::{SubjectEvidence, check_eligibility, subject_evidence};
 use crate::replica::step::interface::{EndCause, Ending, WrongfulMeasure};
@@ -33,13 +33,13 @@ pub enum Verdict {
 /// Judges the measure that this member lifted or eased at `at`, by the current evidence.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn verdict(
     ledger: &dyn Ledger,
     charters: &Charters,
     (subject, from, at): (SubjectTag, Measure, Time),
     now: Time,
-) -> Result<Verdict, LedgerError> {
+) -> Result<Verdict> {
     let row = decision_of(ledger, subject)?.unwrap_or_default();
     let Some(scope) = row.own.as_ref().or(row.consortium.as_ref()) else {
         return Ok(Verdict::Undecided);
@@ -60,7 +60,7 @@ pub(crate) fn keep_statements(
     erased: Option<Position>,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let kept = work.unerased.get(&subject);
     let is_kept = kept
         .zip(erased)

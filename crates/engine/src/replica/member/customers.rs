@@ -9,7 +9,7 @@ use interlock_rules::charter::Charters;
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, LocalRow, MembershipRow, measure,
 };
-use crate::ledger::{Column, Draft, LedgerError, MetaKey, customer_key};
+use crate::ledger::{Column, Draft, MetaKey, Result, customer_key};
 use crate::local::{
     ActionFate, ActionMove, ActionMoves, Actor, AuditDetail, Registration, RegistrationKind,
     RegistrationWarning,
@@ -25,7 +25,7 @@ use crate::replica::step::journal::{JournalEvent, LocalEvent};
 use crate::replica::step::work::Work;
 
 /// Reads ahead the rows that registering these customers reads.
-fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+fn prefetch(customers: &[CustomerDraft], draft: &mut Draft<'_>) -> Result<()> {
     let keys: Vec<_> = customers
         .iter()
         .map(|it| customer_key(&it.reference))
@@ -50,7 +50,7 @@ pub(crate) fn change_customers(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<CustomersChanged, LedgerError> {
+) -> Result<CustomersChanged> {
     let had_some = decisions.has_customers();
     let counts = decisions.customers.clone();
     let mut changed = CustomersChanged::default();
@@ -132,7 +132,7 @@ fn omits_flagged_document(
     old: &CustomerRow,
     new: &CustomerRow,
     reader: EvidenceReader<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let omitted = reader.history(old.documents().filter(|tag| !new.has(*tag)))?;
     Ok(omitted.own_flags(|_| true).iter().any(KnownFlag::is_live))
 }
@@ -145,7 +145,7 @@ fn audit_registration(
     person: &Actor,
     decisions: &Decisions,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let group = &new.row.group;
     let changes_group = match old {
         Some(old) => old.group != *group,
@@ -174,11 +174,7 @@ fn audit_registration(
         .map(drop)
 }
 
-fn store_moves(
-    planned: &ActionMoves,
-    person: &Actor,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+fn store_moves(planned: &ActionMoves, person: &Actor, work: &mut Work<'_>) -> Result<()> {
     for (tag, local) in &planned.rows {
         work.store_local(*tag, local);
     }
@@ -222,7 +218,7 @@ fn add(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let row = CustomerRow {
         applied: known.as_ref().and_then(|known| known.applied),
         last_change: known.as_ref().and_then(|known| known.last_change),
@@ -276,7 +272,7 @@ fn remove(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let Some(known) = work.customer(reference)? else {
         return Ok(false);
     };
@@ -312,7 +308,7 @@ fn set_membership(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let before = work.draft.row::<LocalRow>(&subject.0)?;
     let decided = work.draft.row::<DecisionRow>(&subject.0)?;
     let mut local = before.clone().unwrap_or_default();
@@ -401,7 +397,7 @@ pub(crate) fn note_lookup(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut local = work.local(subject)?;
     local.stranger_waits = local.for_stranger() != local;
     if !(decisions.has_customers() || local.stranger_waits) || local.queued.is_some() {

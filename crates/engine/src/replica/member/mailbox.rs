@@ -7,7 +7,7 @@ use interlock_rules::charter::Charter;
 use interlock_types::drafts::DraftOffer;
 
 use crate::ledger::rows::{CharterRow, MailboxRow, VoteRow};
-use crate::ledger::{Column, Ledger, LedgerError, row};
+use crate::ledger::{Column, Ledger, LedgerError, Result, row};
 use crate::local::Actor;
 use crate::mailbox::{DraftAction, DraftResult, Mailbox, OwnDraft, Vote};
 use crate::replica::replication::accept::Feeds;
@@ -22,7 +22,7 @@ const KEY: &[u8] = b"charter-mailbox";
 pub(crate) struct StoredMailbox(pub(crate) Arc<Mailbox>);
 
 impl StoredMailbox {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let stored: MailboxRow = row(ledger, KEY)?.unwrap_or_default();
         let mut mailbox = Mailbox::default();
         for draft in stored.drafts {
@@ -51,7 +51,7 @@ impl StoredMailbox {
         person: &Actor,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<DraftResult, LedgerError> {
+    ) -> Result<DraftResult> {
         let (act, detail) = match &action {
             DraftAction::Publish(draft) => (
                 "DRAFT_PUBLISHED",

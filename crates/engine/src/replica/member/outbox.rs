@@ -18,7 +18,7 @@ use crate::ledger::rows::{
     loss_awaiting_replay,
 };
 use crate::ledger::{
-    Column, DisputeOf, Feature, Ledger, LedgerError, dispute_key, number_key, number_of_key,
+    Column, DisputeOf, Feature, Ledger, Result, dispute_key, number_key, number_of_key,
 };
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::purge;
@@ -31,7 +31,7 @@ pub fn lacks_counter(charters: &Charters, at: Time) -> bool {
 
 /// Marks the ledger as using a counter, once. Also notes whether the member's feeds may have
 /// activity to move there.
-pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<()> {
     if Feature::Counter.is_used_by(&work.draft)? {
         return Ok(());
     }
@@ -52,11 +52,7 @@ pub(crate) fn start_using_counter(feeds: &Feeds, work: &mut Work<'_>) -> Result<
 
 impl Feeds {
     /// Notes this member's activity that returns from its peers after the switch to a counter.
-    pub(crate) fn note_unmoved(
-        &self,
-        record: &VerifiedRecord,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn note_unmoved(&self, record: &VerifiedRecord, work: &mut Work<'_>) -> Result<()> {
         let header = record.header();
         let body = record.signed().body.iter();
         let mut statements = body.filter_map(|it| Statement::reread(it.statement()?));
@@ -74,14 +70,14 @@ impl Feeds {
 }
 
 /// Notes that the feeds' activity has been moved to the counter.
-pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn finish_move(work: &mut Work<'_>) -> Result<()> {
     update_outbox(work, |it| it.awaits_move = false)
 }
 
 pub(super) fn update_outbox(
     work: &mut Work<'_>,
     change: impl FnOnce(&mut OutboxRow),
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     change(&mut outbox);
     work.draft.put(OutboxRow::KEY, &outbox);
@@ -106,7 +102,7 @@ fn barrier_of(write: &QueuedWrite) -> Option<Vec<u8>> {
     }
 }
 
-fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>, LedgerError> {
+fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>> {
     Ok(ledger
         .get(Column::Meta, key)?
         .and_then(|it| number_of_key(&it)))
@@ -115,12 +111,8 @@ fn barrier(ledger: &dyn Ledger, key: &[u8]) -> Result<Option<u64>, LedgerError> 
 /// The last queued item that a check must not overtake, given its case number and its entry's possible ids.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn outbox_barrier(
-    ledger: &dyn Ledger,
-    number: &str,
-    ids: &[Vec<u8>],
-) -> Result<Option<u64>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn outbox_barrier(ledger: &dyn Ledger, number: &str, ids: &[Vec<u8>]) -> Result<Option<u64>> {
     let outbox = OutboxRow::read(ledger)?;
     let mut last = None;
     if outbox.sent < outbox.last {
@@ -138,7 +130,7 @@ pub fn outbox_barrier(
 
 /// Appends a write to the outbox. While a loss is being replayed, a loan is also deferred, so that
 /// it is sent again in its final state.
-pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<()> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     outbox.last += 1;
     if let QueuedWrite::Loan(loan) = &mut write {
@@ -161,7 +153,7 @@ pub(crate) fn enqueue(mut write: QueuedWrite, work: &mut Work<'_>) -> Result<(),
 }
 
 /// Removes the items up to `sent`, and returns the imports that they have undone.
-pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, LedgerError> {
+pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>> {
     let mut outbox = OutboxRow::read(&work.draft)?;
     let mut undone = Vec::new();
     while outbox.sent < sent.min(outbox.last) {
@@ -190,7 +182,7 @@ pub(crate) fn acknowledge(sent: u64, work: &mut Work<'_>) -> Result<Vec<u64>, Le
 
 /// Removes an item. One with tags is also purged from the disk, and one that cannot be decoded is
 /// set aside.
-fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>, LedgerError> {
+fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>> {
     let Some(item) = QueuedItem::read(&work.draft, key)? else {
         unreadable::set_aside(key, work)?;
         return Ok(None);
@@ -212,8 +204,8 @@ fn take(key: &[u8], work: &mut Work<'_>) -> Result<Option<QueuedItem>, LedgerErr
 /// The counter's disputes in this member's queue, by their keys.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn counter_disputes(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, DisputeRow>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn counter_disputes(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, DisputeRow>> {
     let mut rows = BTreeMap::new();
     for (key, value) in ledger.prefix(Column::Disputes, &[DisputeOf::Own as u8])? {
         let row = DisputeRow::decode(&value)?;
@@ -229,7 +221,7 @@ pub(crate) fn replace_disputes(
     rows: Vec<DisputeRow>,
     member: MemberId,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut old = counter_disputes(&work.draft)?;
     for row in rows {
         let Some((subject, deadline)) =

@@ -1,7 +1,7 @@
 //! Registers customers again without the identifiers that have been listed as placeholders since.
 //! Otherwise strangers who share one would share their manual actions, applications and loans.
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::{Actor, RegistrationKind};
 use crate::replica::decide::Decisions;
 use crate::replica::member::customers::change_customers;
@@ -14,7 +14,7 @@ pub(super) fn remove_placeholders(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut customers = Vec::new();
     for reference in decisions.placeholder_sweep.next(work)? {
         let Some(row) = work.customer(&reference)? else {

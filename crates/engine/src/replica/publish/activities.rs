@@ -8,7 +8,7 @@ use interlock_record::{
 };
 use interlock_rules::evidence::retracts;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::index::SubjectEvidence;
 use crate::replica::evidence::known::{History, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
@@ -51,11 +51,7 @@ impl OwnActivity {
 
 impl History<'_> {
     /// Whether the undo of an import of activity withdraws this activity.
-    pub(crate) fn is_undone(
-        &self,
-        id: StatementId,
-        scope: &mut UndoScope<'_>,
-    ) -> Result<bool, LedgerError> {
+    pub(crate) fn is_undone(&self, id: StatementId, scope: &mut UndoScope<'_>) -> Result<bool> {
         let Some(placed) = self.own_statements().find(|it| it.id == id) else {
             return Ok(false);
         };

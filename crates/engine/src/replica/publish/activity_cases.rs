@@ -15,7 +15,7 @@ use interlock_record::{
 
 use crate::ledger::rows::{IndexRow, LocalRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, evidence_of, index_key, row, target_key, target_prefix,
+    Column, Ledger, Result, evidence_of, index_key, row, target_key, target_prefix,
 };
 use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::is_digest;
@@ -51,11 +51,7 @@ pub(super) fn flag_cases(record: &VerifiedRecord, cases: &SealedCases) -> Vec<Ve
 }
 
 /// Keeps the case number of an activity or flag that peers have returned after a restore, with only its digest.
-pub(crate) fn keep_known_case(
-    id: StatementId,
-    case: &str,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(crate) fn keep_known_case(id: StatementId, case: &str, work: &mut Work<'_>) -> Result<()> {
     if !has_note(id, work)?
         && let Some(known) = known_statement(&work.draft, id)?
         && let Some((salt, statement)) = known.kept()
@@ -73,7 +69,7 @@ pub(crate) fn keep_known_case(
 }
 
 /// Whether something stands in a statement's row, which is much quicker to see than to read its record.
-fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool, LedgerError> {
+fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool> {
     let rows = work.draft.prefix(Column::Targets, target_prefix(&id))?;
     Ok(rows.iter().any(|(_, value)| !value.is_empty()))
 }
@@ -81,11 +77,8 @@ fn has_note(id: StatementId, work: &Work<'_>) -> Result<bool, LedgerError> {
 /// This member's case number of its own flag, application or loan, if this node has it.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn own_case_number(
-    ledger: &dyn Ledger,
-    id: StatementId,
-) -> Result<Option<String>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn own_case_number(ledger: &dyn Ledger, id: StatementId) -> Result<Option<String>> {
     let Some(known) = known_statement(ledger, id)? else {
         return Ok(None);
     };
@@ -137,11 +130,11 @@ pub fn may_have_number(local: &LocalRow, signed: &str) -> bool {
 /// The activities in one of this member's records whose case numbers this node has, with those numbers.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn numbered_activities(
     ledger: &dyn Ledger,
     record: &VerifiedRecord,
-) -> Result<Vec<(Activity, String)>, LedgerError> {
+) -> Result<Vec<(Activity, String)>> {
     let feed = record.header().feed;
     let mut found = Vec::new();
     let index = row::<IndexRow>(ledger, &index_key(feed, record.header().sequence))?;

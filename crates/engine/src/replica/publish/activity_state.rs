@@ -2,7 +2,7 @@
 
 use interlock_record::{Activity, ActivityKind, SubjectTag, Time, WithdrawCause};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::activities::{activities_of_case, recorded};
 use crate::replica::publish::import_claims::UndoScope;
@@ -46,13 +46,13 @@ impl EvidenceReader<'_> {
     /// Finds what a change names under these tags. With `undo`, it also says whether that undo applies.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn stored_activity(
         self,
         tags: impl IntoIterator<Item = SubjectTag>,
         change: &ActivityChange,
         undo: Option<&mut UndoScope<'_>>,
-    ) -> Result<StoredActivity, LedgerError> {
+    ) -> Result<StoredActivity> {
         let history = self.history(tags)?;
         let (kind, case) = match change {
             ActivityChange::Record(it) => (Some(it.kind), it.case_ref.clone().unwrap_or_default()),

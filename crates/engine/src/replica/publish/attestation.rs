@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_record::{Position, Reason, Recall, Statement, SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::{Actor, AuditDetail, AuditEntry, append_audit};
 use crate::replica::evidence::index::{SearchLimits, recalled_subjects, subject_of};
 use crate::replica::evidence::known::EvidenceReader;
@@ -41,7 +41,7 @@ impl Publisher {
         statements: &[SaltedDraft],
         person: &Actor,
         reader: EvidenceReader<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         // A person answers for each borrower. Other callers get one entry for the call.
         let most = if person.person.is_some() {
             statements.len()
@@ -81,7 +81,7 @@ impl Publisher {
     }
 
     /// Writes an audit entry for every person's request that was published in this step.
-    pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn audit_attestations(&mut self, work: &mut Work<'_>) -> Result<()> {
         let mut recall = None;
         let mut restored = BTreeSet::new();
         for attestation in std::mem::take(&mut self.attestations) {
@@ -178,7 +178,7 @@ fn detail(statement: &Statement) -> String {
 pub(crate) fn recall_detail(
     statements: &[SaltedDraft],
     reader: EvidenceReader<'_>,
-) -> Result<String, LedgerError> {
+) -> Result<String> {
     let recalls = statements.iter().filter_map(|it| match &it.statement {
         Statement::Recall(recall) => Some(recall),
         _ => None,

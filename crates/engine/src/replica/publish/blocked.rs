@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Flag, Reason, Statement};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{DraftSource, LoanRow};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
@@ -22,10 +22,7 @@ pub(crate) fn is_same_notice(one: &str, other: &str) -> bool {
 }
 
 /// Whether a draft is a caller's flag that a lost dispute of its case rules out.
-pub(super) fn is_blocked(
-    draft: &SaltedDraft,
-    reader: EvidenceReader<'_>,
-) -> Result<bool, LedgerError> {
+pub(super) fn is_blocked(draft: &SaltedDraft, reader: EvidenceReader<'_>) -> Result<bool> {
     let Statement::Flag(flag) = &draft.statement else {
         return Ok(false);
     };
@@ -73,7 +70,7 @@ fn flagged_loan(
     flag: &Flag,
     draft: &SaltedDraft,
     reader: EvidenceReader<'_>,
-) -> Result<Option<LoanRow>, LedgerError> {
+) -> Result<Option<LoanRow>> {
     let Some(number) = &flag.case_ref else {
         return Ok(None);
     };
@@ -95,7 +92,7 @@ fn borrower_history<'a>(
     draft: &SaltedDraft,
     loan: Option<&LoanRow>,
     reader: EvidenceReader<'a>,
-) -> Result<History<'a>, LedgerError> {
+) -> Result<History<'a>> {
     let mut identifiers = loan.map_or_default(LoanRow::borrower);
     if draft.borrower.iter().any(IdentifierTags::is_document) {
         let epoch = reader.charters.at(reader.now).pepper_epoch;
@@ -116,7 +113,7 @@ fn had_notice(
     notice: &str,
     lost_at: i64,
     reader: EvidenceReader<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let earlier = || {
         flags
             .iter()

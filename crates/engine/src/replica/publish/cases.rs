@@ -12,7 +12,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
-use crate::ledger::{Ledger, LedgerError, evidence_of};
+use crate::ledger::{Ledger, Result, evidence_of};
 use crate::replica::evidence::index::{KnownStatement, known_statement, salt_of};
 use crate::replica::evidence::known::{case_digest, history_digest, is_case, is_history_of};
 use crate::replica::publish::SaltedStatement;
@@ -28,7 +28,7 @@ pub(crate) fn seal_cases(
     are_derived: bool,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<SealedCases, LedgerError> {
+) -> Result<SealedCases> {
     let mut sealed_cases = SealedCases::new();
     for (salt, bytes) in statements {
         let mut flag = match Statement::decode(bytes, NEWEST_RULES, work.now) {
@@ -79,7 +79,7 @@ pub(super) fn keep_flag_case(
     salt: &[u8; SALT_BYTES],
     case: &str,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let key = flag.subject.to_vec();
     let mut local = work.draft.row::<LocalRow>(&key)?.unwrap_or_default();
     if let Some(digest) = flag.case_ref.clone().filter(|it| it != case)
@@ -104,12 +104,7 @@ fn replace(bytes: &mut Vec<u8>, statement: &Statement) -> bool {
 }
 
 /// Whether this member has signed the case number in clear text. Its digest would then count as another case.
-fn was_signed(
-    case: &str,
-    subject: SubjectTag,
-    feeds: &Feeds,
-    work: &Work<'_>,
-) -> Result<bool, LedgerError> {
+fn was_signed(case: &str, subject: SubjectTag, feeds: &Feeds, work: &Work<'_>) -> Result<bool> {
     for row in evidence_of(&work.draft, subject)?
         .unwrap_or_default()
         .statements
@@ -127,12 +122,12 @@ fn was_signed(
 /// The case number that is sealed under a flag of this member, if there is one. `local` is its subject's row.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn case_number(
     ledger: &dyn Ledger,
     local: &LocalRow,
     flag: StatementId,
-) -> Result<Option<String>, LedgerError> {
+) -> Result<Option<String>> {
     Ok(known_statement(ledger, flag)?.and_then(|known| flag_case_number(&known, local)))
 }
 
@@ -159,7 +154,7 @@ pub(crate) fn seal_notices(
     drafts: &[SaltedDraft],
     written: &[SaltedStatement],
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for SaltedDraft {
         salt,
         statement,
@@ -189,12 +184,12 @@ pub(crate) fn seal_notices(
 /// The reference of the notice that the borrower got about a flag of this member, if there is one.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn notice_ref(
     ledger: &dyn Ledger,
     local: &LocalRow,
     flag: StatementId,
-) -> Result<Option<String>, LedgerError> {
+) -> Result<Option<String>> {
     if local.notices.is_empty() {
         return Ok(None);
     }

@@ -8,7 +8,7 @@ use interlock_record::{
 };
 use interlock_rules::timeline::{DisputeState, Disputes, dispute_of};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{TargetKind, subject_evidence, target};
 use crate::replica::evidence::voided::is_request_voided;
@@ -39,7 +39,7 @@ impl Publisher {
         request: Option<&IdempotencyKey>,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerError> {
+    ) -> Result<Result<CheckedRequest, PublishRefused>> {
         match PriorRequest::of(request, &work.draft)? {
             PriorRequest::None => {}
             // The key belongs to a person's request that has not been approved.
@@ -128,7 +128,7 @@ fn check_meaning(
     borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerError> {
+) -> Result<Result<(), PublishRefused>> {
     let not_entitled = |why| Ok(Err(PublishRefused::NotEntitled { index, why }));
     if !feeds.charters.may_issue(feeds.own, statement) {
         return not_entitled(if as_repayment(statement).is_some() {
@@ -220,7 +220,7 @@ fn check_release(
     release: &Release,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerError> {
+) -> Result<Result<(), PublishRefused>> {
     let not_entitled = |why| Ok(Err(PublishRefused::NotEntitled { index, why }));
     if is_own_group(feeds, release.feed.member) {
         return not_entitled("a record of this member's own group is released by others");
@@ -240,7 +240,7 @@ fn check_dispute(
     borrower: &[IdentifierTags],
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<Result<(), PublishRefused>, LedgerError> {
+) -> Result<Result<(), PublishRefused>> {
     if !matches!(statement, Statement::Dispute(_) | Statement::Resolve(_)) {
         return Ok(Ok(()));
     }

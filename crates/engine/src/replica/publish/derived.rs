@@ -5,7 +5,7 @@ use std::ops::Range;
 use interlock_record::{Dispute, Span, Statement, StatementId, SubjectTag};
 
 use crate::ledger::rows::DisputeRow;
-use crate::ledger::{DisputeOf, LedgerError, rows_under};
+use crate::ledger::{DisputeOf, Result, rows_under};
 use crate::replica::publish::cases::{seal_cases, seal_notices};
 use crate::replica::publish::check::encode_for_signing;
 use crate::replica::publish::fan_out::copies_of_dispute;
@@ -28,7 +28,7 @@ impl Publisher {
         &mut self,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+    ) -> Result<Result<(), PublishRefused>> {
         self.retry_pending(feeds, work)?;
         Ok(match (self.not_signing(feeds, work.now), &self.pending) {
             (Some(why), _) => Err(PublishRefused::NotSigning(Box::new(why))),
@@ -39,11 +39,7 @@ impl Publisher {
 
     /// Repeats other members' disputes of this member's flags on the other tags of the same case. Only
     /// the issuer can tell that two flags are about one loan.
-    pub(crate) fn copy_disputes(
-        &mut self,
-        feeds: &mut Feeds,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn copy_disputes(&mut self, feeds: &mut Feeds, work: &mut Work<'_>) -> Result<()> {
         let mut disputes = std::mem::take(&mut work.disputes);
         if self.seed.is_some() && !self.disputes_restored {
             disputes.extend(open_disputes(reader(feeds, work))?);
@@ -92,7 +88,7 @@ impl Publisher {
         atomic: Vec<Range<usize>>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<Signed, PublishRefused>, LedgerError> {
+    ) -> Result<Result<Signed, PublishRefused>> {
         let encoded = drafts.iter().enumerate().map(|(index, draft)| {
             encode_for_signing(index, &draft.statement).map(|bytes| (draft.salt, bytes))
         });
@@ -129,7 +125,7 @@ impl Publisher {
 }
 
 /// The dispute statements on each tag where this member has a dispute to answer, since that was opened.
-fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>, LedgerError> {
+fn open_disputes(reader: EvidenceReader<'_>) -> Result<Vec<Dispute>> {
     let mut disputes = Vec::new();
     for row in rows_under::<DisputeRow>(reader.ledger, &[DisputeOf::Own as u8])? {
         let Some(tag) = SubjectTag::from_slice(&row.subject) else {

@@ -4,7 +4,7 @@ use interlock_record::{
     ActivityKind, DisputeGround, Outcome, Reason, Resolve, Statement, SubjectTag, WithdrawCause,
 };
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::CounterWrite;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
 use crate::replica::publish::activity_cases::own_case_number;
@@ -13,10 +13,7 @@ use crate::replica::step::interface::Write;
 
 impl<'a> EvidenceReader<'a> {
     /// The withdrawals that an answer in the feeds requires, beyond the flags that its dispute covers.
-    pub(crate) fn disowned_by_answer(
-        self,
-        answer: &Statement,
-    ) -> Result<Vec<Statement>, LedgerError> {
+    pub(crate) fn disowned_by_answer(self, answer: &Statement) -> Result<Vec<Statement>> {
         let Statement::Resolve(Resolve {
             flag: id,
             outcome: Outcome::Upheld,
@@ -54,10 +51,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// The withdrawals that an answer at the counter requires.
-    pub(crate) fn disowned_at_counter(
-        self,
-        write: &CounterWrite,
-    ) -> Result<Vec<Statement>, LedgerError> {
+    pub(crate) fn disowned_at_counter(self, write: &CounterWrite) -> Result<Vec<Statement>> {
         if upholds_denial(write)
             && let Some((tag, number)) = upheld_loan(write)
         {
@@ -67,7 +61,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// Whether a write upholds the dispute of a loan's activity, on any ground, and that loan has flags.
-    pub(crate) fn upholds_flagged_loan(self, write: &Write) -> Result<bool, LedgerError> {
+    pub(crate) fn upholds_flagged_loan(self, write: &Write) -> Result<bool> {
         let has_flags = |tag, number: &str| {
             Ok(!withdrawals(&self.loan_history(tag, number)?, number, None).is_empty())
         };
@@ -92,7 +86,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// The evidence on every tag under which a loan may be held against the person with this tag.
-    fn loan_history(self, tag: SubjectTag, number: &str) -> Result<History<'a>, LedgerError> {
+    fn loan_history(self, tag: SubjectTag, number: &str) -> Result<History<'a>> {
         let mut history = self.history([tag])?;
         let last = history
             .own_flags(|it| it.is_of_loan(number))

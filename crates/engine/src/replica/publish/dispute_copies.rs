@@ -10,7 +10,7 @@ use interlock_record::{
 };
 use interlock_rules::timeline::{DisputeScope, Disputes, FlagDispute, moot_dispute};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
@@ -39,12 +39,12 @@ impl<'r> EvidenceReader<'r> {
     /// them. Only these tags are searched for originals. `at` defaults to the present.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn dispute_roles(
         self,
         tags: impl IntoIterator<Item = SubjectTag>,
         at: Option<Time>,
-    ) -> Result<BTreeMap<Position, DisputeRole>, LedgerError> {
+    ) -> Result<BTreeMap<Position, DisputeRole>> {
         let history = self.history(tags)?;
         let mut roles = BTreeMap::new();
         for group in groups(&history)? {
@@ -65,16 +65,12 @@ impl<'r> EvidenceReader<'r> {
     /// The role of the dispute that the statement at `opened_by` opened on a tag.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn dispute_role(
-        self,
-        tag: SubjectTag,
-        opened_by: Position,
-    ) -> Result<DisputeRole, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn dispute_role(self, tag: SubjectTag, opened_by: Position) -> Result<DisputeRole> {
         self.role_on(self.tag(tag)?, opened_by)
     }
 
-    fn role_on(self, on: TagHistory<'r>, opened_by: Position) -> Result<DisputeRole, LedgerError> {
+    fn role_on(self, on: TagHistory<'r>, opened_by: Position) -> Result<DisputeRole> {
         let Some(part) = self
             .parts(&on)
             .into_iter()
@@ -101,12 +97,8 @@ impl<'r> EvidenceReader<'r> {
     /// The role of the open dispute that covers a flag on a tag. A dispute of activity has the default.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn open_dispute_role(
-        self,
-        tag: SubjectTag,
-        flag: StatementId,
-    ) -> Result<DisputeRole, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn open_dispute_role(self, tag: SubjectTag, flag: StatementId) -> Result<DisputeRole> {
         let on = self.tag(tag)?;
         let open = on
             .flags()
@@ -145,7 +137,7 @@ impl<'r> EvidenceReader<'r> {
     }
 
     /// The tags under which a flag's loan may be flagged. Another member signs copies next to each other.
-    fn tags_of_loan(self, named: &KnownFlag<'_>) -> Result<Vec<SubjectTag>, LedgerError> {
+    fn tags_of_loan(self, named: &KnownFlag<'_>) -> Result<Vec<SubjectTag>> {
         if !named.is_document_arrears() {
             return Ok(Vec::new());
         }
@@ -179,7 +171,7 @@ fn is_copy(group: &[Part<'_>], index: usize, at: Option<Time>) -> bool {
 }
 
 /// The disputes on the tags of `history`. Each group has an original, followed by its copies.
-fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>, LedgerError> {
+fn groups<'a>(history: &'a History<'a>) -> Result<Vec<Vec<Part<'a>>>> {
     let reader = history.reader;
     let mut parts: Vec<_> = history
         .tags

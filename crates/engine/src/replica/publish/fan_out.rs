@@ -11,7 +11,7 @@ use interlock_rules::evidence::{PositionedStatement, retracts};
 use interlock_rules::timeline::{DisputeScope, DisputeState};
 
 use crate::ledger::rows::{CaseLinkRow, CustomerRow, LocalRow};
-use crate::ledger::{LedgerError, customer_key, row};
+use crate::ledger::{Result, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{subject_of, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
@@ -33,7 +33,7 @@ pub(crate) struct FanOut {
 }
 
 impl FanOut {
-    pub(super) fn of(draft: &SaltedDraft, reader: EvidenceReader<'_>) -> Result<Self, LedgerError> {
+    pub(super) fn of(draft: &SaltedDraft, reader: EvidenceReader<'_>) -> Result<Self> {
         let mut fan_out = Self::default();
         match &draft.statement {
             Statement::Flag(flag) if flag.derived_from.is_empty() => {
@@ -111,11 +111,7 @@ impl FanOut {
     }
 
     /// Repeats a cure without a case under the other documents of each reported loan that it covers.
-    fn cure_other_documents(
-        &mut self,
-        cure: &Cure,
-        named: &History<'_>,
-    ) -> Result<(), LedgerError> {
+    fn cure_other_documents(&mut self, cure: &Cure, named: &History<'_>) -> Result<()> {
         let reader = named.reader;
         for flag in named.own_flags(|it| it.is_covered_by(cure)) {
             let number = own_case_number(reader.ledger, flag.placed.id)?;
@@ -182,7 +178,7 @@ impl FanOut {
     }
 
     /// Stores the links, and queues the dispute.
-    pub(crate) fn store(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn store(&self, work: &mut Work<'_>) -> Result<()> {
         work.disputes.extend(self.dispute.clone());
         let draft = &mut work.draft;
         let pairs = self
@@ -224,7 +220,7 @@ fn signed(on: &TagHistory<'_>, case: Option<&str>) -> SignedCase {
 pub(super) fn copies_of_dispute(
     dispute: &Dispute,
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let own = target(reader.ledger, dispute.flag)?.filter(|it| it.position.member == reader.member);
     let Some(tag) = own.and_then(|it| it.subject) else {
         return Ok(Vec::new());
@@ -257,7 +253,7 @@ fn on_all_copies(
     target: StatementId,
     borrower: &[IdentifierTags],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let mut statements = on_loan_copies(statement, target, reader)?;
     let mut linked = on_linked_tags(statement, target, borrower, reader)?;
     linked.retain(|it| statements.iter().all(|other| other.target() != it.target()));
@@ -272,7 +268,7 @@ fn on_linked_tags(
     target: StatementId,
     borrower: &[IdentifierTags],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let Some(tag) = subject_of(reader.ledger, target)? else {
         return Ok(Vec::new());
     };

@@ -10,7 +10,7 @@ use interlock_record::Position;
 use interlock_types::effects::ImportKind;
 
 use crate::ledger::rows::{ImportRow, LoanRow, ReturnedRow, loss_awaiting_replay};
-use crate::ledger::{Column, Ledger, LedgerError, MetaKey, number_of_key, row};
+use crate::ledger::{Column, Ledger, MetaKey, Result, number_of_key, row};
 use crate::replica::step::interface::LoanCaveat;
 
 const PREFIX: &[u8] = b"import-claim/";
@@ -58,7 +58,7 @@ impl<'a> UndoScope<'a> {
 
     /// Whether what a sender has sent stays. Importing exactly the same rows again does not confirm them,
     /// so such a repeat is undone with the earlier import.
-    fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool, LedgerError> {
+    fn keeps(&mut self, sender: u64, claim: Claim) -> Result<bool> {
         let import = self.import;
         let ledger = self.ledger;
         Ok(match self.others.entry((sender, claim)) {
@@ -76,7 +76,7 @@ impl<'a> UndoScope<'a> {
     }
 
     /// A repeat stands in for this import only if it cannot have added loans of its own.
-    fn own_imports(&mut self) -> Result<Vec<u64>, LedgerError> {
+    fn own_imports(&mut self) -> Result<Vec<u64>> {
         if self.own.is_none() {
             let mut resent = resent_repeats(self.import, self.ledger)?;
             if !is_complete(self.import) {
@@ -89,7 +89,7 @@ impl<'a> UndoScope<'a> {
     }
 
     /// The warning about a resent repeat whose loans stay, although this import may have added some of them.
-    pub(crate) fn repeat_left(&self) -> Result<Option<LoanCaveat>, LedgerError> {
+    pub(crate) fn repeat_left(&self) -> Result<Option<LoanCaveat>> {
         if self.import.file.kind() != ImportKind::Loans || is_complete(self.import) {
             return Ok(None);
         }
@@ -100,7 +100,7 @@ impl<'a> UndoScope<'a> {
     }
 
     /// The `as_of` times of a loan's states that the undo removes.
-    pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>, LedgerError> {
+    pub(crate) fn states(&mut self, row: &LoanRow) -> Result<Vec<i64>> {
         let mut removed = Vec::new();
         let own = self.own_imports()?;
         let is_own = |import| own.contains(&import);
@@ -123,7 +123,7 @@ impl<'a> UndoScope<'a> {
         Ok(removed)
     }
 
-    pub(crate) fn claims(&mut self, at: Position) -> Result<ActivitySenders, LedgerError> {
+    pub(crate) fn claims(&mut self, at: Position) -> Result<ActivitySenders> {
         let prefix = record_prefix(at.feed.0, at.sequence);
         let (byte, bit) = bit_of(at);
         let mut claims = ActivitySenders::default();
@@ -153,7 +153,7 @@ impl<'a> UndoScope<'a> {
 
 /// The repeats that were resent after a restore, the newest first. A lost undo has destroyed the keys of
 /// the import's loans, so they were not restored, and a repeat has created them again.
-fn resent_repeats(import: &ImportRow, ledger: &dyn Ledger) -> Result<Vec<ImportRow>, LedgerError> {
+fn resent_repeats(import: &ImportRow, ledger: &dyn Ledger) -> Result<Vec<ImportRow>> {
     let loss = loss_awaiting_replay(ledger)?;
     let Some(loss) = loss.filter(|it| it.restored && import.started_at < it.found_at) else {
         return Ok(Vec::new());

@@ -6,7 +6,7 @@
 
 use interlock_types::claims::SignedHead;
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::heads::on_line;
 
@@ -26,7 +26,7 @@ impl KeyUse {
     }
 
     /// Looks at the feed's head before anything is signed on top of it.
-    pub(crate) fn check(&mut self, feeds: &Feeds, ledger: &dyn Ledger) -> Result<(), LedgerError> {
+    pub(crate) fn check(&mut self, feeds: &Feeds, ledger: &dyn Ledger) -> Result<()> {
         let Some(own) = self.own else { return Ok(()) };
         let head = feeds
             .heads

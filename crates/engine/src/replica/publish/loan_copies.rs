@@ -11,7 +11,7 @@ use interlock_rules::evidence::retracts;
 use interlock_rules::timeline::{DisputeScope, DisputeState};
 
 use crate::ledger::rows::CustomerRow;
-use crate::ledger::{LedgerError, customer_key, row};
+use crate::ledger::{Result, customer_key, row};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::{subject_of, target};
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag};
@@ -35,10 +35,7 @@ pub(super) struct RemovedDocument {
 
 impl<'a> EvidenceReader<'a> {
     /// `None` unless this member's flag was a mistake, and is on a tag that its loan no longer has.
-    pub(super) fn removed_document(
-        self,
-        flag: StatementId,
-    ) -> Result<Option<RemovedDocument>, LedgerError> {
+    pub(super) fn removed_document(self, flag: StatementId) -> Result<Option<RemovedDocument>> {
         let number = own_case_number(self.ledger, flag)?;
         let loan = number
             .map_or(Ok(None), |number| self.loan_row(&number))?
@@ -57,7 +54,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// Whether the loan of this member's flag has a new current flag that waits for the quota.
-    pub(crate) fn has_waiting_successor(self, flag: StatementId) -> Result<bool, LedgerError> {
+    pub(crate) fn has_waiting_successor(self, flag: StatementId) -> Result<bool> {
         let Some(number) = own_case_number(self.ledger, flag)? else {
             return Ok(false);
         };
@@ -71,7 +68,7 @@ impl<'a> EvidenceReader<'a> {
         self,
         number: Option<&str>,
         mut named: impl Iterator<Item = SubjectTag>,
-    ) -> Result<Vec<SubjectTag>, LedgerError> {
+    ) -> Result<Vec<SubjectTag>> {
         let loan = number
             .map_or(Ok(None), |number| self.loan_row(number))?
             .unwrap_or_default();
@@ -90,8 +87,8 @@ impl<'a> EvidenceReader<'a> {
     /// The tags under which the loan of this member's flag may be flagged.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn loan_tags(self, flag: StatementId) -> Result<Vec<SubjectTag>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn loan_tags(self, flag: StatementId) -> Result<Vec<SubjectTag>> {
         let loan = self.loan_flags(flag)?;
         Ok(loan
             .iter()
@@ -105,13 +102,13 @@ impl<'a> EvidenceReader<'a> {
         self,
         flag: StatementId,
         tag: SubjectTag,
-    ) -> Result<Vec<SubjectTag>, LedgerError> {
+    ) -> Result<Vec<SubjectTag>> {
         self.loan_flags(flag)?
             .map_or(Ok(Vec::new()), |loan| loan.activity_tags(tag))
     }
 
     /// `None` unless `flag` is this member's and has a case number.
-    fn loan_flags(self, flag: StatementId) -> Result<Option<LoanFlags<'a>>, LedgerError> {
+    fn loan_flags(self, flag: StatementId) -> Result<Option<LoanFlags<'a>>> {
         let own = target(self.ledger, flag)?.filter(|it| it.position.member == self.member);
         let Some(tag) = own.and_then(|it| it.subject) else {
             return Ok(None);
@@ -123,11 +120,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// The loan with this number, as found from one of its borrower's tags.
-    pub(super) fn loan_on(
-        self,
-        tag: SubjectTag,
-        number: String,
-    ) -> Result<LoanFlags<'a>, LedgerError> {
+    pub(super) fn loan_on(self, tag: SubjectTag, number: String) -> Result<LoanFlags<'a>> {
         let mut history = self.history([tag])?;
         history.extend(self.loan_documents(Some(&number), [tag].into_iter())?)?;
 
@@ -150,7 +143,7 @@ pub(super) fn on_loan_copies(
     statement: &Statement,
     target: StatementId,
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let Some(loan) = reader.loan_flags(target)? else {
         return Ok(Vec::new());
     };
@@ -218,7 +211,7 @@ impl<'a> RelatedFlags<'a> {
     }
 
     /// Erases the copies, and withdraws the earlier flags that their erasure would revive.
-    fn erase(&self, erase: &Erase) -> Result<Vec<Statement>, LedgerError> {
+    fn erase(&self, erase: &Erase) -> Result<Vec<Statement>> {
         let EvidenceReader {
             ledger,
             charters,
@@ -269,7 +262,7 @@ impl<'a> RelatedFlags<'a> {
 
     /// Gives the same answer in each other scope. Upholding also withdraws the flags in scopes without
     /// an open dispute, and ends the activity of a loan that is not the borrower's.
-    fn resolve(&self, outcome: Outcome) -> Result<Vec<Statement>, LedgerError> {
+    fn resolve(&self, outcome: Outcome) -> Result<Vec<Statement>> {
         let named = &self.named;
         let is_upheld = outcome == Outcome::Upheld;
         let mut statements = Vec::new();
@@ -304,7 +297,7 @@ pub(super) fn spare_real_borrower(
     copies: Vec<Statement>,
     target: StatementId,
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let removal = if copies.is_empty() {
         None
     } else {
@@ -352,7 +345,7 @@ impl LoanFlags<'_> {
     }
 
     /// The tags that may have the loan's activity: its own, and those of the customer with this tag.
-    pub(super) fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>, LedgerError> {
+    pub(super) fn activity_tags(&self, tag: SubjectTag) -> Result<Vec<SubjectTag>> {
         let ledger = self.history.reader.ledger;
         let mut tags = self
             .history
@@ -368,7 +361,7 @@ impl LoanFlags<'_> {
     }
 
     /// Withdraws the loan's activity.
-    fn end_activity(&self, tag: SubjectTag) -> Result<Vec<Statement>, LedgerError> {
+    fn end_activity(&self, tag: SubjectTag) -> Result<Vec<Statement>> {
         let reader = self.history.reader;
         let history = reader.history(self.activity_tags(tag)?)?;
         let own = history
@@ -386,7 +379,7 @@ impl LoanFlags<'_> {
 fn loans_in_scope<'a>(
     named: &KnownFlag<'_>,
     reader: EvidenceReader<'a>,
-) -> Result<Vec<LoanFlags<'a>>, LedgerError> {
+) -> Result<Vec<LoanFlags<'a>>> {
     let is_wide = named
         .open_dispute()
         .map_or(!reader.policy().has_case_disputes(), |it| {

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 use interlock_record::{Dispute, SALT_BYTES, Signer, SigningKey, Statement, StatementId, Time};
 use interlock_types::not_signing::NotSigning;
 
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, Result};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::cases::{seal_cases, seal_notices};
@@ -118,7 +118,7 @@ impl Publisher {
     }
 
     /// A throwaway publisher that is ready to sign.
-    pub(crate) fn for_preview(&self, feeds: &Feeds, work: &Work<'_>) -> Result<Self, LedgerError> {
+    pub(crate) fn for_preview(&self, feeds: &Feeds, work: &Work<'_>) -> Result<Self> {
         // Never the node's own key: a second record with this sequence number would prove a fork.
         static KEY: LazyLock<Arc<SigningKey>> =
             LazyLock::new(|| Arc::new(SigningKey::from_seed([0; 32])));
@@ -199,7 +199,7 @@ impl Publisher {
         requests: Vec<PublishRequest>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if !requests.is_empty() {
             // No new record can be signed while an earlier one waits for its signature.
             self.retry_pending(feeds, work)?;
@@ -299,7 +299,7 @@ impl Publisher {
         request: Option<&IdempotencyKey>,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<CheckedRequest, PublishRefused>, LedgerError> {
+    ) -> Result<Result<CheckedRequest, PublishRefused>> {
         let ambiguous = omissions::ambiguous_cure(drafts, reader(feeds, work))?;
         // A trustee may not sign cures, so its repayments become withdrawals before the checks.
         trustee::replace_repayments(drafts, reader(feeds, work))?;
@@ -319,7 +319,7 @@ impl Publisher {
 pub(crate) fn with_copies(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     let mut drafts = drafts.to_vec();
     let mut statements = Vec::new();
     routing::route(&mut drafts, reader)?;
@@ -334,7 +334,7 @@ pub(crate) fn with_copies(
 }
 
 /// Reads ahead the rows that checking the requests reads several times.
-fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn prefetch(requests: &[PublishRequest], work: &mut Work<'_>) -> Result<()> {
     let drafts = requests.iter().flat_map(|request| &request.drafts);
     let tags: Vec<_> = drafts.flat_map(SaltedDraft::tags).collect();
     work.draft.prefetch(Column::Evidence, &tags)?;

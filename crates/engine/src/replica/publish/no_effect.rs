@@ -8,7 +8,7 @@ use interlock_record::{
 use interlock_rules::evidence::retracts;
 use interlock_rules::timeline::FlagStatus;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::LoanRow;
 use crate::local::Profile;
 use crate::replica::evidence::index::subject_of;
@@ -26,7 +26,7 @@ use crate::replica::step::interface::{
 pub(crate) fn without_effect(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
-) -> Result<Vec<SkippedStatement>, LedgerError> {
+) -> Result<Vec<SkippedStatement>> {
     let mut skipped = refused_flags(drafts, reader, |draft| reader.history(draft.tags()))?;
     // A recall may be followed by the flags that it restores.
     let recalls = drafts.iter().map_while(|it| match &it.statement {
@@ -95,7 +95,7 @@ fn outdated_restore(
     draft: &SaltedDraft,
     recalls: &[&Recall],
     reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerError> {
+) -> Result<InVain> {
     let recall = recalls
         .iter()
         .find(|it| it.reason.is_none_or(|it| it == flag.reason));
@@ -123,7 +123,7 @@ pub(super) fn flag_in_vain(
     draft: &SaltedDraft,
     recalls: &[&Recall],
     reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerError> {
+) -> Result<InVain> {
     let outdated = outdated_flag(flag, draft, recalls, reader)?;
     if outdated.is_none() && is_blocked(draft, reader)? {
         return Ok(Some((AnswerTarget::Nothing, NoEffect::Blocked, None)));
@@ -137,7 +137,7 @@ fn outdated_flag(
     draft: &SaltedDraft,
     recalls: &[&Recall],
     reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerError> {
+) -> Result<InVain> {
     let has_expired = flag.expires_at.is_some_and(|end| end <= reader.now);
     if flag.observed_at == OBSERVED_WHEN_SIGNED && !has_expired {
         return Ok(None);
@@ -212,7 +212,7 @@ fn upheld_later(flag: &Flag, history: &History<'_>) -> InVain {
         })
 }
 
-fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerError> {
+fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain> {
     let case = flag.case_ref.as_deref();
     let loan = if flag.reason == Reason::Overdue {
         case
@@ -256,10 +256,7 @@ fn repaid_later(flag: &Flag, history: &History<'_>) -> Result<InVain, LedgerErro
 
 /// A withdrawal of what has ended permanently. A replaced or repaid flag is still history, until it
 /// is withdrawn as untrue.
-fn withdrawn_in_vain(
-    withdraw: &Withdraw,
-    reader: EvidenceReader<'_>,
-) -> Result<InVain, LedgerError> {
+fn withdrawn_in_vain(withdraw: &Withdraw, reader: EvidenceReader<'_>) -> Result<InVain> {
     let id = withdraw.statement;
     let Some(subject) = subject_of(reader.ledger, id)? else {
         return Ok(None);

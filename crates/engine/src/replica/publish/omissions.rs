@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use interlock_record::{Flag, Statement, StatementId, Time};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::DraftSource;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::fan_out::is_at_most;
@@ -30,8 +30,8 @@ pub(super) fn lacks_case(draft: &SaltedDraft) -> bool {
 pub(super) fn refused_flags<'a>(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'a>,
-    history_of: impl Fn(&SaltedDraft) -> Result<History<'a>, LedgerError>,
-) -> Result<Vec<SkippedStatement>, LedgerError> {
+    history_of: impl Fn(&SaltedDraft) -> Result<History<'a>>,
+) -> Result<Vec<SkippedStatement>> {
     let mut refused = Vec::new();
     let mut refuse = |index, why, stands| {
         refused.push(SkippedStatement {
@@ -80,7 +80,7 @@ pub(super) fn refused_flags<'a>(
 pub(super) fn ambiguous_cure(
     drafts: &[SaltedDraft],
     reader: EvidenceReader<'_>,
-) -> Result<Option<PublishRefused>, LedgerError> {
+) -> Result<Option<PublishRefused>> {
     if reader.charters.rules_at(reader.now) < CURE_CASES_FROM_RULES {
         return Ok(None);
     }
@@ -121,11 +121,7 @@ impl History<'_> {
 
 impl EvidenceReader<'_> {
     /// Whether `new` lowers one of the request's earlier flags that would otherwise be written.
-    fn lowers_any(
-        self,
-        new: &Flag,
-        earlier: &[(&Flag, &SaltedDraft)],
-    ) -> Result<bool, LedgerError> {
+    fn lowers_any(self, new: &Flag, earlier: &[(&Flag, &SaltedDraft)]) -> Result<bool> {
         for (old, draft) in earlier {
             if may_lower(new, old)
                 && self.lowers(new, old, 100)

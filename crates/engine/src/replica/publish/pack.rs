@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use interlock_record::{MAX_BODY_BYTES, MAX_STATEMENTS, Statement, SubjectTag, Time};
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activity_cases::SealedCases;
@@ -58,7 +58,7 @@ pub(super) struct ConcernedTag {
 pub(super) fn concerned_tags(
     drafts: &[SaltedDraft],
     ledger: &dyn Ledger,
-) -> Result<Vec<ConcernedTag>, LedgerError> {
+) -> Result<Vec<ConcernedTag>> {
     let mut concerned = Vec::new();
     for draft in drafts {
         let observed_at = match &draft.statement {

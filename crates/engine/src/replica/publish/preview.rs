@@ -11,7 +11,7 @@ use interlock_rules::evidence::{PositionedStatement, assemble, recalls};
 use interlock_rules::timeline::{FlagStatus, explain, scored_arrears, timeline};
 
 use crate::ledger::rows::DatedState;
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::evidence::index::{
     RecalledSubjects, SearchLimits, recalled_subjects, subject_of,
 };
@@ -56,14 +56,14 @@ pub struct RecallPreview {
 /// `seen` before.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn preview_recall(
     ledger: &dyn Ledger,
     charters: &Charters,
     (member, recall): (MemberId, &Recall),
     (from, seen): (&[u8], &mut BTreeSet<SubjectTag>),
     now: Time,
-) -> Result<RecallPreview, LedgerError> {
+) -> Result<RecallPreview> {
     let reader = EvidenceReader {
         ledger,
         charters,
@@ -111,13 +111,13 @@ pub fn preview_recall(
 /// so where it could reach one, it becomes one recall for each other reason.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn recall_statements(
     ledger: &dyn Ledger,
     charters: &Charters,
     (member, recall): (MemberId, &Recall),
     now: Time,
-) -> Result<Vec<Statement>, LedgerError> {
+) -> Result<Vec<Statement>> {
     if recall.reason.is_none() && charters.rules_at(now) >= VICTIM.since_rules() {
         let markers = Recall {
             reason: Some(VICTIM),
@@ -140,7 +140,7 @@ pub(super) fn restores(
     flag: &Flag,
     tags: impl Iterator<Item = SubjectTag>,
     reader: EvidenceReader<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let mut preview = RecallPreview::default();
     for tag in tags.collect::<BTreeSet<_>>() {
         preview.add(reader, recall, tag)?;
@@ -176,7 +176,7 @@ impl RecallPreview {
         reader: EvidenceReader<'_>,
         recall: &Recall,
         subject: SubjectTag,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let on = reader.tag(subject)?;
         let known = &on.known;
         let setting = reader.setting();
@@ -260,7 +260,7 @@ impl RecallPreview {
         recall: &Recall,
         subject: SubjectTag,
         flags: &[(StatementId, bool)],
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let Some(place) = flags.iter().rposition(|it| !it.1) else {
             return Ok(true);
         };
@@ -290,7 +290,7 @@ fn still_true(
     recall: &Recall,
     (subject, id): (SubjectTag, StatementId),
     later: &[(StatementId, bool)],
-) -> Result<Option<Flag>, LedgerError> {
+) -> Result<Option<Flag>> {
     let history = reader.history([subject])?;
     let find = |id: StatementId| history.own_flags(|it| it.placed.id == id).pop();
     let Some(old) = find(id) else { return Ok(None) };
@@ -340,7 +340,7 @@ fn has_milder_report(
     recall: &Recall,
     number: &str,
     old: &Flag,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let row = reader.packed_loan_row(number)?.unwrap_or_default();
     let Some(dated) = row.dated_payment() else {
         return Ok(false);
@@ -367,7 +367,7 @@ fn with_true_easing(
     recall: &Recall,
     (id, flag): (StatementId, Flag),
     easings: &[DelayedReport],
-) -> Result<Option<Flag>, LedgerError> {
+) -> Result<Option<Flag>> {
     let Some(easing) = easings.iter().rfind(|it| !it.matches(recall)) else {
         return Ok(Some(flag));
     };

@@ -9,7 +9,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::ReturnedRow;
-use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Ledger, MetaKey, Result, row};
 use crate::replica::evidence::known::is_case;
 use crate::replica::evidence::known::is_signed_case;
 use crate::replica::publish::PublishRequest;
@@ -69,7 +69,7 @@ impl Returned {
 }
 
 impl ReturnedRecords {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         Ok(Self {
             range: row(ledger, MetaKey::Returned.bytes())?,
             statements: None,
@@ -105,7 +105,7 @@ impl ReturnedRecords {
         requests: Vec<PublishRequest>,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Vec<PublishRequest>, LedgerError> {
+    ) -> Result<Vec<PublishRequest>> {
         let Some(range) = self.range else {
             return Ok(requests);
         };
@@ -167,7 +167,7 @@ fn read_statements(
     range: ReturnedRow,
     feeds: &Feeds,
     work: &Work<'_>,
-) -> Result<BTreeMap<Mark, Vec<Returned>>, LedgerError> {
+) -> Result<BTreeMap<Mark, Vec<Returned>>> {
     let mut statements = BTreeMap::<Mark, Vec<Returned>>::new();
     let mut count = 0;
     for sequence in (range.first..=range.last).rev() {

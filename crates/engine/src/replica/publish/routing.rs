@@ -6,7 +6,7 @@
 use interlock_record::{Flag, Statement, SubjectTag};
 use interlock_rules::timeline::DisputeState;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, TagHistory};
 use crate::replica::step::interface::SaltedDraft;
@@ -15,16 +15,13 @@ use crate::replica::step::interface::SaltedDraft;
 const FOLLOWS_FROM_RULES: u32 = 3;
 
 /// Sets the subject of each draft whose identifier has several tags.
-pub(super) fn route(
-    drafts: &mut [SaltedDraft],
-    reader: EvidenceReader<'_>,
-) -> Result<(), LedgerError> {
+pub(super) fn route(drafts: &mut [SaltedDraft], reader: EvidenceReader<'_>) -> Result<()> {
     drafts
         .iter_mut()
         .try_for_each(|draft| route_one(draft, reader))
 }
 
-fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<(), LedgerError> {
+fn route_one(draft: &mut SaltedDraft, reader: EvidenceReader<'_>) -> Result<()> {
     let identifier = draft
         .statement
         .subject()

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Cure, Flag, Statement, SubjectTag, Time};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::activity_cases::own_case_number;
@@ -18,7 +18,7 @@ impl EvidenceReader<'_> {
         self,
         cure: &Cure,
         borrower: &[IdentifierTags],
-    ) -> Result<Vec<SubjectTag>, LedgerError> {
+    ) -> Result<Vec<SubjectTag>> {
         let mut shared = Vec::new();
         if cure.case_ref.is_some() {
             return Ok(shared);
@@ -41,13 +41,13 @@ impl EvidenceReader<'_> {
     /// device. A flag whose case is also on one of the borrower's documents is known to be theirs.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn cured_on_shared(
         self,
         statement: &Statement,
         borrower: &[IdentifierTags],
         at: Time,
-    ) -> Result<Option<WriteWarning>, LedgerError> {
+    ) -> Result<Option<WriteWarning>> {
         let Statement::Cure(cure @ Cure { case_ref: None, .. }) = statement else {
             return Ok(None);
         };
@@ -84,10 +84,7 @@ impl EvidenceReader<'_> {
         Ok(is_found.then(|| WriteWarning::CuredOnShared(cases.into_iter().collect())))
     }
 
-    fn customers_with(
-        self,
-        identifiers: &[&IdentifierTags],
-    ) -> Result<BTreeSet<String>, LedgerError> {
+    fn customers_with(self, identifiers: &[&IdentifierTags]) -> Result<BTreeSet<String>> {
         let mut references = BTreeSet::new();
         for tag in identifiers.iter().flat_map(|it| &it.all) {
             let local = self.local(*tag)?;
@@ -100,7 +97,7 @@ impl EvidenceReader<'_> {
         self,
         identifier: &IdentifierTags,
         borrower: &[IdentifierTags],
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let is_another = |flag: &Flag| {
             flag.id_type.is_document()
                 && borrower.iter().any(|it| it.id_type == Some(flag.id_type))
@@ -125,7 +122,7 @@ impl History<'_> {
         cure: &Cure,
         on: &TagHistory<'_>,
         shared: &[SubjectTag],
-    ) -> Result<BTreeSet<String>, LedgerError> {
+    ) -> Result<BTreeSet<String>> {
         let mut cases = BTreeSet::new();
         if !self.reader.policy().has_cases() {
             return Ok(cases);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::{Cure, CureKind, Statement, StatementId, SubjectTag, Time};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::IdentifierTags;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
@@ -18,13 +18,13 @@ impl EvidenceReader<'_> {
     /// What a statement that was written at `at` has failed to achieve for a borrower.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn warning(
         self,
         statement: &Statement,
         borrower: &[IdentifierTags],
         at: Time,
-    ) -> Result<Option<WriteWarning>, LedgerError> {
+    ) -> Result<Option<WriteWarning>> {
         let named = borrower.iter().flat_map(|it| it.all.iter().copied());
         let tags: Vec<_> = statement.subject().into_iter().chain(named).collect();
         let mut warning = self.shortfall(statement, &tags)?;
@@ -40,12 +40,12 @@ impl EvidenceReader<'_> {
     /// The shortfall of a statement about the borrower with these tags, if it has one.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn shortfall(
         self,
         statement: &Statement,
         tags: &[SubjectTag],
-    ) -> Result<Option<WriteWarning>, LedgerError> {
+    ) -> Result<Option<WriteWarning>> {
         match statement {
             Statement::Cure(cure) => self.unmatched(cure, tags),
             Statement::Withdraw(withdraw) => {
@@ -73,12 +73,12 @@ impl EvidenceReader<'_> {
     /// The shortfall of a cure that left flags on a shared identifier, if `statement` is one.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn left_on_shared(
         self,
         statement: &Statement,
         borrower: &[IdentifierTags],
-    ) -> Result<Option<WriteWarning>, LedgerError> {
+    ) -> Result<Option<WriteWarning>> {
         let Statement::Cure(cure) = statement else {
             return Ok(None);
         };
@@ -101,7 +101,7 @@ impl EvidenceReader<'_> {
     }
 
     /// The live flag that has taken the place of `old`, on its tag or a linked one.
-    pub(super) fn successor(self, old: &KnownFlag<'_>) -> Result<Option<StatementId>, LedgerError> {
+    pub(super) fn successor(self, old: &KnownFlag<'_>) -> Result<Option<StatementId>> {
         let find = |on: &TagHistory<'_>, case: &Option<String>| {
             let same = on.flags().filter(|it| {
                 it.is_own()
@@ -125,11 +125,7 @@ impl EvidenceReader<'_> {
         Ok(found)
     }
 
-    fn unmatched(
-        self,
-        cure: &Cure,
-        tags: &[SubjectTag],
-    ) -> Result<Option<WriteWarning>, LedgerError> {
+    fn unmatched(self, cure: &Cure, tags: &[SubjectTag]) -> Result<Option<WriteWarning>> {
         // A trustee's repayment has withdrawn its flags by now, and is refused if there are none.
         if self.is_trustee() {
             return Ok(None);
@@ -154,7 +150,7 @@ impl EvidenceReader<'_> {
 
 impl History<'_> {
     /// The numbers of this member's latest cases that a cure of this kind would lower.
-    pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>, LedgerError> {
+    pub(crate) fn open_cases(&self, kind: CureKind) -> Result<Vec<String>> {
         let open = self.own_flags(|it| {
             it.is_covered_by(&Cure {
                 subject: it.on.tag,

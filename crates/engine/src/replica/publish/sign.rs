@@ -19,7 +19,7 @@ use interlock_record::{
 use interlock_types::audit::AuditFacts;
 use interlock_types::claims::SignedHead;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::publish::activity_cases::{SealedCases, flag_cases};
 use crate::replica::publish::attestation::Attestation;
 use crate::replica::publish::pack::{Caller, Pack, split_into_bodies};
@@ -76,7 +76,7 @@ impl Publisher {
         pack: Pack,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if pack.callers.is_empty() {
             return Ok(());
         }
@@ -99,11 +99,7 @@ impl Publisher {
     }
 
     /// Requests a lost signature again.
-    pub(crate) fn retry_pending(
-        &mut self,
-        feeds: &mut Feeds,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn retry_pending(&mut self, feeds: &mut Feeds, work: &mut Work<'_>) -> Result<()> {
         if self.not_signing(feeds, work.now).is_some() {
             return Ok(());
         }
@@ -138,7 +134,7 @@ impl Publisher {
         mut pending: Option<UnsignedRecord>,
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let mut may_be_signed = pending.is_some();
         loop {
             let next = pending
@@ -249,11 +245,7 @@ fn next_unsigned(
 }
 
 /// Accepts the signed records, and answers the callers.
-fn accept_signed(
-    batch: SigningBatch,
-    feeds: &mut Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+fn accept_signed(batch: SigningBatch, feeds: &mut Feeds, work: &mut Work<'_>) -> Result<()> {
     let mut places = Vec::new();
     for record in &batch.sealed {
         let head = feeds.heads.state(feeds.own);

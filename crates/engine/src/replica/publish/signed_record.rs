@@ -6,7 +6,7 @@ use interlock_types::claims::{MissingHead, SignedHead};
 use interlock_types::not_signing::NotSigning;
 
 use crate::ledger::rows::ShownHeadRow;
-use crate::ledger::{Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Ledger, MetaKey, Result, row};
 use crate::replica::publish::Publisher;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::forks::Lineage;
@@ -48,7 +48,7 @@ impl Awaited {
         awaited: &mut Option<Self>,
         feeds: &Feeds,
         ledger: &dyn Ledger,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if let Some(record) = awaited {
             record.place = place_of(record.head, feeds, ledger)?;
         }
@@ -78,7 +78,7 @@ impl Awaited {
     }
 }
 
-fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Place, LedgerError> {
+fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Place> {
     let SignedHead { sequence, id } = head;
     let own = feeds.heads.sequence(feeds.own);
     let forked = feeds
@@ -113,10 +113,7 @@ fn place_of(head: SignedHead, feeds: &Feeds, ledger: &dyn Ledger) -> Result<Plac
 }
 
 /// The member that has shown this record, as stored in the ledger.
-pub(super) fn shown_by(
-    head: SignedHead,
-    ledger: &dyn Ledger,
-) -> Result<Option<MemberId>, LedgerError> {
+pub(super) fn shown_by(head: SignedHead, ledger: &dyn Ledger) -> Result<Option<MemberId>> {
     let shown: Option<ShownHeadRow> = row(ledger, MetaKey::ShownHead.bytes())?;
     let same = |shown: &ShownHeadRow| {
         shown.sequence == head.sequence && RecordId::from_slice(&shown.id) == Some(head.id)
@@ -128,11 +125,7 @@ pub(super) fn shown_by(
 
 impl Publisher {
     /// Checks whether the awaited records have arrived.
-    pub(crate) fn check_awaited(
-        &mut self,
-        feeds: &mut Feeds,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn check_awaited(&mut self, feeds: &mut Feeds, work: &mut Work<'_>) -> Result<()> {
         let replaced = self.gate.check_awaited(feeds, &work.draft)?;
         work.signed = replaced.or(work.signed);
         self.gate.try_confirm_head(feeds, work.now);
@@ -151,7 +144,7 @@ impl Publisher {
         headers: &[VerifiedHeader],
         feeds: &mut Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let own = feeds.own;
         for header in headers.iter().filter(|header| header.header().feed == own) {
             let head = SignedHead {

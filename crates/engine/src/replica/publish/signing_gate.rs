@@ -17,7 +17,7 @@ use interlock_rules::charter::Charter;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, MissingHead, SignedHead};
 use interlock_types::not_signing::{NotSigning, RemainingWait};
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::publish::answers::{AnswerCount, Answers};
 use crate::replica::publish::signed_record::{Awaited, shown_by};
 use crate::replica::replication::accept::Feeds;
@@ -88,7 +88,7 @@ impl SigningGate {
         feeds: &Feeds,
         start: SigningPrecondition,
         ledger: &dyn Ledger,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let answers = Answers::new();
         let tally = AnswerCount::new(charter, feeds.own.member, &answers);
         let needs_quorum = tally.needed > 0
@@ -180,7 +180,7 @@ impl SigningGate {
         &mut self,
         feeds: &Feeds,
         ledger: &dyn Ledger,
-    ) -> Result<Option<SignedHead>, LedgerError> {
+    ) -> Result<Option<SignedHead>> {
         let was_replaced = self
             .last_signed
             .is_some_and(|awaited| awaited.is_replaced());

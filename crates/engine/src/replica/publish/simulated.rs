@@ -4,7 +4,7 @@ use interlock_record::{Digest, Position, Reason, Statement, StatementId, Subject
 use interlock_rules::evidence::PositionedStatement;
 
 use crate::ledger::rows::{LocalRow, StatementRow};
-use crate::ledger::{Column, Ledger, LedgerError};
+use crate::ledger::{Column, Ledger, Result};
 use crate::local::LocalSettings;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::check::CheckedRequest;
@@ -31,7 +31,7 @@ impl Publisher {
         feeds: &Feeds,
         settings: &LocalSettings,
         work: &mut Work<'_>,
-    ) -> Result<Vec<PublishRequest>, LedgerError> {
+    ) -> Result<Vec<PublishRequest>> {
         let mut to_publish = Vec::with_capacity(requests.len());
         for PublishRequest {
             number,
@@ -75,7 +75,7 @@ impl Publisher {
         request: Option<IdempotencyKey>,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<Result<Published, PublishRefused>, LedgerError> {
+    ) -> Result<Result<Published, PublishRefused>> {
         let salted = match self.check(drafts, request.as_ref(), feeds, work)? {
             Ok(CheckedRequest::Sign(salted)) => salted,
             Ok(CheckedRequest::Repeated(published)) => return Ok(Ok(published)),
@@ -142,10 +142,7 @@ impl Publisher {
 }
 
 /// The evidence on a draft's borrower, as if the simulated flags had been signed.
-fn with_simulated<'a>(
-    draft: &SaltedDraft,
-    reader: EvidenceReader<'a>,
-) -> Result<History<'a>, LedgerError> {
+fn with_simulated<'a>(draft: &SaltedDraft, reader: EvidenceReader<'a>) -> Result<History<'a>> {
     let mut history = reader.history(draft.tags())?;
     for on in &mut history.tags {
         let local = reader.local(on.tag)?;
@@ -167,7 +164,7 @@ fn withdraw_simulated(
     draft: &SaltedDraft,
     request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<Result<Published, PublishRefused>, LedgerError> {
+) -> Result<Result<Published, PublishRefused>> {
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
         PriorRequest::Done(row) => return Ok(Ok(Published::earlier(&row, work.now))),
@@ -184,7 +181,7 @@ pub(crate) fn drop_simulated_case(
     subject: SubjectTag,
     case: &str,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     drop_simulated(subject, work, |placed| {
         matches!(&placed.statement, Statement::Flag(flag)
             if flag.reason == Reason::Overdue && flag.case_ref.as_deref() == Some(case))
@@ -195,7 +192,7 @@ fn drop_simulated(
     subject: SubjectTag,
     work: &mut Work<'_>,
     matches: impl Fn(&PositionedStatement) -> bool,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let key = subject.to_vec();
     let Some(mut local) = work.draft.row::<LocalRow>(&key)? else {
         return Ok(());
@@ -235,7 +232,7 @@ fn local_answer(
 fn withdrawn_flag(
     drafts: &[SaltedDraft],
     work: &Work<'_>,
-) -> Result<Option<(StatementId, SubjectTag)>, LedgerError> {
+) -> Result<Option<(StatementId, SubjectTag)>> {
     let [
         SaltedDraft {
             statement: Statement::Withdraw(withdraw),

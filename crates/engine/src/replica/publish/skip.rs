@@ -2,7 +2,7 @@
 
 use interlock_record::{Statement, StatementId, saturating_usize};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::index::target;
 use crate::replica::publish::fan_out::FanOut;
 use crate::replica::publish::no_effect::without_effect;
@@ -49,7 +49,7 @@ impl WrittenPart {
         room: QuotaRoom,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<Self, PublishRefused>, LedgerError> {
+    ) -> Result<Result<Self, PublishRefused>> {
         let mut skipped = without_effect(drafts, reader(feeds, work))?;
         let is_flag = |index: usize| matches!(drafts[index].statement, Statement::Flag(_));
 
@@ -102,7 +102,7 @@ impl WrittenPart {
         drafts: &[SaltedDraft],
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for (index, draft) in drafts.iter().enumerate() {
             let is_written = self
                 .skipped
@@ -133,7 +133,7 @@ pub(crate) fn answer(
     skipped: &[SkippedStatement],
     request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<Published, LedgerError> {
+) -> Result<Published> {
     let (statements, outcomes) = merged(Vec::new(), skipped);
     let mut time = work.now;
     let mut sequence = 0;

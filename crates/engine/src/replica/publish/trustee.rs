@@ -4,7 +4,7 @@ use std::slice::from_ref;
 
 use interlock_record::{Cure, CureKind, Statement, WithdrawCause};
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::{with_copies, withdrawal};
 use crate::replica::replication::accept::Feeds;
@@ -66,7 +66,7 @@ impl History<'_> {
 pub(super) fn replace_repayments(
     drafts: &mut Vec<SaltedDraft>,
     reader: EvidenceReader<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     if !reader.is_trustee() {
         return Ok(());
     }

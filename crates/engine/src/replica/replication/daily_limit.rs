@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, Statement, SubjectTag, Time};
 use interlock_rules::charter::day_of;
 
-use crate::ledger::{Ledger, LedgerError, evidence_of};
+use crate::ledger::{Ledger, Result, evidence_of};
 use crate::replica::step::interface::{MAX_FLAGS_ON_SUBJECT_A_DAY, PublishRefused, SaltedDraft};
 
 /// From so many statements on a subject on, the number of flags among them is remembered and not counted
@@ -43,7 +43,7 @@ impl FlagsToday {
         pending: &mut PendingFlags,
         (feed, now): (FeedId, Time),
         ledger: &dyn Ledger,
-    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+    ) -> Result<Result<(), PublishRefused>> {
         // A recall must not fail because the flags that it recalls have used up the limit.
         let is_restore = drafts
             .first()
@@ -77,7 +77,7 @@ impl FlagsToday {
         subject: SubjectTag,
         (feed, now): (FeedId, Time),
         ledger: &dyn Ledger,
-    ) -> Result<u64, LedgerError> {
+    ) -> Result<u64> {
         let day = day_of(now);
         if day != self.day {
             self.day = day;

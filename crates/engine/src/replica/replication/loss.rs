@@ -7,7 +7,7 @@ use interlock_rules::charter::Charter;
 use interlock_types::loss::LossRow;
 
 use crate::ledger::rows::PendingChangeRow;
-use crate::ledger::{Column, Ledger, LedgerError, MetaKey, STORE_ID_BYTES, row};
+use crate::ledger::{Column, Ledger, MetaKey, Result, STORE_ID_BYTES, row};
 use crate::local::DISPUTE_TIMEOUT;
 use crate::replica::evidence::voided::voided_records;
 use crate::replica::step::heads::Heads;
@@ -20,12 +20,12 @@ use crate::replica::step::work::Work;
 pub(crate) struct Loss(pub Option<LossRow>);
 
 impl Loss {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         Ok(Self(row(ledger, MetaKey::Loss.bytes())?))
     }
 
     /// Gives pending disputes their full time again after a new loss, which may include their rejection.
-    pub(crate) fn restart_timeouts(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn restart_timeouts(&self, work: &mut Work<'_>) -> Result<()> {
         if self.0.is_some_and(|loss| !loss.journaled) {
             let due_at = work.now.plus(DISPUTE_TIMEOUT).micros();
             for row in PendingChangeRow::pending(&work.draft, work.now)? {
@@ -63,7 +63,7 @@ impl Loss {
         returned: Time,
         seed: Option<&mut Seed>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         // The records of a loss may arrive after its acknowledgement. One that is dated in the future
         // was given by a wrong clock, and covers nothing.
         let is_acknowledged = work
@@ -108,7 +108,7 @@ impl Loss {
         (previous, next): (&Charter, &Charter),
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for (feed, last) in next
             .retired_since(previous)
             .filter(|(feed, _)| feed.member == member)

@@ -11,8 +11,8 @@ use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::{ErasureRow, RecallTaskRow, StatementRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerError, RECALL_TASKS, end_of_prefix, evidence_of, recall_key,
-    recall_of_task, recall_task_key,
+    Column, Ledger, RECALL_TASKS, Result, end_of_prefix, evidence_of, recall_key, recall_of_task,
+    recall_task_key,
 };
 use crate::replica::evidence::index::{SearchLimits, add_evidence, recalled_subjects};
 use crate::replica::evidence::known::{DELAYS, LATE_RECALLS};
@@ -26,7 +26,7 @@ const A_STEP: SearchLimits = SearchLimits {
 };
 
 /// Begins to carry out the recall at this position, or begins anew: it has become void or valid again.
-pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<()> {
     let key = recall_task_key(work.counters.arrivals, at);
     work.draft.put(key, &RecallTaskRow::default());
     work.revisits = true;
@@ -45,10 +45,7 @@ pub(crate) fn begin_recall(at: Position, work: &mut Work<'_>) -> Result<(), Ledg
 }
 
 /// Goes on with the recalls that were begun first; returns whether there is more to do.
-pub(crate) fn continue_recalls(
-    charters: &Charters,
-    work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
+pub(crate) fn continue_recalls(charters: &Charters, work: &mut Work<'_>) -> Result<bool> {
     let mut limits = A_STEP;
     loop {
         let first = work
@@ -70,7 +67,7 @@ pub(crate) fn continue_recalls(
 }
 
 /// Whether a ledger has recalls that are not carried out completely.
-pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+pub(crate) fn has_unfinished_recalls(ledger: &dyn Ledger) -> Result<bool> {
     Ok(!ledger
         .range_from(Column::Revisits, RECALL_TASKS, 1)?
         .is_empty())
@@ -83,7 +80,7 @@ pub(crate) fn run_recall(
     limits: &mut SearchLimits,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<Option<Vec<u8>>, LedgerError> {
+) -> Result<Option<Vec<u8>>> {
     // Without the row, the recall was retracted meanwhile.
     let Some(bytes) = work.draft.get(Column::Recalls, recall_of_task(task))? else {
         return Ok(None);

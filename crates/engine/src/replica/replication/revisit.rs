@@ -17,9 +17,7 @@ use interlock_record::{FeedId, Position, Statement, SubjectTag};
 use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::RevisitRow;
-use crate::ledger::{
-    Column, Draft, Ledger, LedgerError, MetaKey, RECALL_TASKS, end_of_prefix, row,
-};
+use crate::ledger::{Column, Draft, Ledger, MetaKey, RECALL_TASKS, Result, end_of_prefix, row};
 use crate::replica::evidence::index::{subject_of, subjects_flagged_in, touch_later_disputes};
 use crate::replica::replication::erasure::update_erased;
 use crate::replica::replication::recalls::{begin_recall, continue_recalls};
@@ -48,22 +46,19 @@ impl RevisitRow {
 }
 
 /// The stored progress, while a re-evaluation of all subjects is under way.
-fn progress(ledger: &dyn Ledger) -> Result<Option<RevisitRow>, LedgerError> {
+fn progress(ledger: &dyn Ledger) -> Result<Option<RevisitRow>> {
     let all = row::<RevisitRow>(ledger, MetaKey::Revisit.bytes())?;
     Ok(all.filter(|all| !all.done))
 }
 
 /// Whether all subjects are being re-evaluated for a cause.
-pub(crate) fn is_revisited_for(
-    cause: RevisitCause,
-    draft: &Draft<'_>,
-) -> Result<bool, LedgerError> {
+pub(crate) fn is_revisited_for(cause: RevisitCause, draft: &Draft<'_>) -> Result<bool> {
     Ok(progress(draft)?.is_some_and(|all| all.is_for(cause)))
 }
 
 /// Starts to re-evaluate all subjects, some at each step. If that is under way, it starts over,
 /// with this cause added.
-pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<()> {
     let mut all = progress(&work.draft)?.unwrap_or_default();
     all.next.clear();
     if !all.is_for(cause) {
@@ -75,7 +70,7 @@ pub(crate) fn revisit_all(cause: RevisitCause, work: &mut Work<'_>) -> Result<()
 }
 
 /// Marks some waiting subjects as touched, so that this step evaluates them, and goes on with recalls.
-pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<()> {
     if work.revisits {
         mark_waiting(work)?;
         work.revisits |= continue_recalls(charters, work)?;
@@ -83,7 +78,7 @@ pub(crate) fn revisit(charters: &Charters, work: &mut Work<'_>) -> Result<(), Le
     Ok(())
 }
 
-fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn mark_waiting(work: &mut Work<'_>) -> Result<()> {
     let some = work.draft.range(
         Column::Revisits,
         &[],
@@ -104,7 +99,7 @@ fn mark_waiting(work: &mut Work<'_>) -> Result<(), LedgerError> {
 }
 
 /// Marks the next of all subjects; after the last one the row is removed.
-fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result<()> {
     let subjects = next_subjects(&work.draft, &all.next, room)?;
     work.touched.extend(&subjects);
     if all.is_for(RevisitCause::Settings) {
@@ -126,11 +121,7 @@ fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result
 }
 
 /// The next subjects with evidence, local state or a decision; at most `most`.
-fn next_subjects(
-    ledger: &dyn Ledger,
-    from: &[u8],
-    most: usize,
-) -> Result<BTreeSet<SubjectTag>, LedgerError> {
+fn next_subjects(ledger: &dyn Ledger, from: &[u8], most: usize) -> Result<BTreeSet<SubjectTag>> {
     let mut subjects = BTreeSet::new();
     for column in [Column::Evidence, Column::Local, Column::Decisions] {
         subjects.extend(next_subjects_in(column, ledger, from, most)?);
@@ -147,7 +138,7 @@ fn next_subjects_in(
     ledger: &dyn Ledger,
     from: &[u8],
     most: usize,
-) -> Result<Vec<SubjectTag>, LedgerError> {
+) -> Result<Vec<SubjectTag>> {
     let mut subjects = Vec::new();
     let mut from = from.to_vec();
     while subjects.len() < most {
@@ -167,7 +158,7 @@ fn next_subjects_in(
 }
 
 /// Whether subjects wait in a ledger to be re-evaluated.
-pub(crate) fn has_revisits(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+pub(crate) fn has_revisits(ledger: &dyn Ledger) -> Result<bool> {
     Ok(progress(ledger)?.is_some() || !ledger.range_from(Column::Revisits, &[], 1)?.is_empty())
 }
 
@@ -178,7 +169,7 @@ pub(crate) fn revisit_feed(
     charters: &Charters,
     heads: &Heads,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     work.voids_changed = true;
     if mutated(Mutant::VoidNotDecidedAgain) {
         return Ok(());
@@ -202,7 +193,7 @@ fn revisit_statement(
     position: Position,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut subjects: Vec<_> = statement.subject().into_iter().collect();
     match statement {
         Statement::Withdraw(withdraw) => {

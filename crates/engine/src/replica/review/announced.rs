@@ -14,7 +14,7 @@ use interlock_types::drafts::ReviewCaveat;
 
 use super::applicants::possible_measures;
 use crate::ledger::rows::{CheckPage, CheckRow};
-use crate::ledger::{Column, Feature, Ledger, LedgerError};
+use crate::ledger::{Column, Feature, Ledger, Result};
 use crate::local::MeasureMoves;
 use crate::replica::evidence::index::subject_evidence;
 
@@ -105,12 +105,12 @@ impl AnnouncedComparison {
     /// ledger with the change, if other evidence may count there.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn read_page(
         &mut self,
         ledger: &dyn Ledger,
         changed: Option<&dyn Ledger>,
-    ) -> Result<Option<Vec<ComparedTag>>, LedgerError> {
+    ) -> Result<Option<Vec<ComparedTag>>> {
         let Some(from) = self.next.take() else {
             return Ok(None);
         };
@@ -186,7 +186,7 @@ impl AnnouncedComparison {
         &self,
         ledger: &dyn Ledger,
         from: &[u8],
-    ) -> Result<(LastChecks, Option<Vec<u8>>), LedgerError> {
+    ) -> Result<(LastChecks, Option<Vec<u8>>)> {
         if !Feature::Counter.is_used_by(ledger)? {
             return Ok((LastChecks::new(), None));
         }
@@ -220,7 +220,7 @@ impl AnnouncedComparison {
 }
 
 /// The times of the recent application checks under a tag.
-fn recent_checks(ledger: &dyn Ledger, tag: SubjectTag, at: Time) -> Result<Vec<Time>, LedgerError> {
+fn recent_checks(ledger: &dyn Ledger, tag: SubjectTag, at: Time) -> Result<Vec<Time>> {
     let checks = CheckRow::of_person(ledger, [tag], Vec::new(), at)?;
     let applications = checks.iter().filter(|it| !it.is_drawdown());
     let times = applications.filter_map(|it| Time::from_micros(it.summary.at));
@@ -269,11 +269,7 @@ impl ScheduleEvaluator {
         }
     }
 
-    pub(super) fn evidence(
-        &self,
-        ledger: &dyn Ledger,
-        tag: SubjectTag,
-    ) -> Result<Evidence, LedgerError> {
+    pub(super) fn evidence(&self, ledger: &dyn Ledger, tag: SubjectTag) -> Result<Evidence> {
         Ok(subject_evidence(ledger, &self.charters, tag)?.evidence)
     }
 

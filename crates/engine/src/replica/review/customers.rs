@@ -9,7 +9,7 @@ use super::forecast::ForecastReplica;
 use super::{ReviewBudget, ReviewError};
 use crate::ledger::rows::CustomerRow;
 use crate::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerError, decode_all, end_of_prefix, reference_of_key,
+    CUSTOMERS, Column, Ledger as _, Result, decode_all, end_of_prefix, reference_of_key,
 };
 use crate::local::{Account, AppliedReason, ApplyInputs, MeasureMoves, Mode};
 
@@ -147,7 +147,7 @@ impl CustomerEffect {
 fn read_account<'r>(
     forecast: &ForecastReplica<'_>,
     reference: &'r str,
-) -> Result<(Account<'r>, AccountMeasures), LedgerError> {
+) -> Result<(Account<'r>, AccountMeasures)> {
     let ForecastReplica {
         ledger, evaluator, ..
     } = forecast;

@@ -9,7 +9,7 @@ use interlock_rules::timeline::Perspective;
 use super::announced::ScheduleEvaluator;
 use super::{ReviewBudget, ReviewError, ReviewedNode};
 use crate::ledger::rows::{DecisionRow, LocalRow};
-use crate::ledger::{ForecastLedger, LedgerError};
+use crate::ledger::{ForecastLedger, Result};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::replication::revisit::{RevisitCause, revisit, revisit_all};
@@ -115,7 +115,7 @@ impl<'a> ForecastReplica<'a> {
     fn step(
         &mut self,
         budget: &mut ReviewBudget<'_>,
-        run: impl FnOnce(&mut Replica, &mut Work<'_>) -> Result<(), LedgerError>,
+        run: impl FnOnce(&mut Replica, &mut Work<'_>) -> Result<()>,
     ) -> Result<(), ReviewError> {
         let counts = self.replica.decisions.counts;
         let mut work = self.replica.begin(&self.ledger, self.now)?;
@@ -133,7 +133,7 @@ impl<'a> ForecastReplica<'a> {
 }
 
 /// Decides on the customers among the next subjects that wait to be re-evaluated.
-fn revisit_customers(replica: &mut Replica, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn revisit_customers(replica: &mut Replica, work: &mut Work<'_>) -> Result<()> {
     let Replica {
         feeds, decisions, ..
     } = replica;

@@ -18,7 +18,7 @@ use customers::CustomerComparison;
 pub use customers::CustomerEffect;
 use forecast::ForecastReplica;
 
-use crate::ledger::{Feature, Ledger, LedgerError};
+use crate::ledger::{Feature, Ledger, LedgerError, Result};
 use crate::local::{LocalSettings, Mode};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::evidence::voided::voided_records;
@@ -187,7 +187,7 @@ impl ReviewedNode<'_> {
         }))
     }
 
-    fn voided(&self, draft: &Charter) -> Result<Vec<VoidedFeed>, LedgerError> {
+    fn voided(&self, draft: &Charter) -> Result<Vec<VoidedFeed>> {
         let Self {
             ledger,
             charters,
@@ -217,7 +217,7 @@ impl ReviewedNode<'_> {
         Ok(voided)
     }
 
-    fn caveats(&self, with: &ForecastReplica<'_>) -> Result<Vec<ReviewCaveat>, LedgerError> {
+    fn caveats(&self, with: &ForecastReplica<'_>) -> Result<Vec<ReviewCaveat>> {
         let previous = self.charters.newest();
         let draft = with.replica.charters().newest();
 

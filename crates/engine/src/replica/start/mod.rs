@@ -7,7 +7,7 @@ use interlock_record::{FeedId, Signer, SigningKey, Time};
 use interlock_rules::charter::{BadCharter, Charter, Charters, SignedCharter};
 
 use crate::ledger::rows::{CountersRow, RestoreRow};
-use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, Result, row};
 use crate::local::{CounterUse, LocalSettings};
 use crate::replica::Replica;
 use crate::replica::decide::Decisions;
@@ -116,11 +116,7 @@ impl Replica {
 
     /// A replica that signs nothing and has no peers: it only accepts the records that it is given,
     /// to compute what follows from them.
-    pub(crate) fn reader(
-        ledger: &dyn Ledger,
-        charters: Charters,
-        feed: FeedId,
-    ) -> Result<Self, LedgerError> {
+    pub(crate) fn reader(ledger: &dyn Ledger, charters: Charters, feed: FeedId) -> Result<Self> {
         let signer = Arc::new(SigningKey::from_seed([0; 32]));
         let start = SigningPrecondition::Careful { last_signed: None };
         let replica = Self::resume(ledger, charters, Vec::new(), feed, signer, start)?;
@@ -134,7 +130,7 @@ impl Replica {
         feed: FeedId,
         signer: Arc<dyn Signer>,
         start: SigningPrecondition,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let mut counters = CountersRow::read(ledger)?;
         if mutated(Mutant::JournalNumberForgotten) {
             counters.journal = counters.journal.saturating_sub(1);

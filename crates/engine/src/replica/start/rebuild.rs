@@ -13,7 +13,8 @@ use interlock_record::{Digest, Header, Time, VerifiedRecord, verify_header};
 
 use crate::ledger::rows::{IndexRow, LogRow, RestoreRow, StoredRow};
 use crate::ledger::{
-    Changes, Column, Ledger, LedgerError, MetaKey, index_key, number_key, number_of_key, row,
+    Changes, Column, Ledger, LedgerError, MetaKey, Result, index_key, number_key, number_of_key,
+    row,
 };
 use crate::replica::Replica;
 use crate::replica::replication::forks::ForkResolution;
@@ -28,11 +29,7 @@ impl Replica {
     ///
     /// # Errors
     /// [`LedgerError`] when the ledger cannot be read. The replica must not be used again then.
-    pub fn rebuild(
-        &mut self,
-        ledger: &dyn Ledger,
-        now: Time,
-    ) -> Result<Option<Changes>, LedgerError> {
+    pub fn rebuild(&mut self, ledger: &dyn Ledger, now: Time) -> Result<Option<Changes>> {
         let Some(mut restore) = row::<RestoreRow>(ledger, MetaKey::Restore.bytes())? else {
             return Ok(None);
         };
@@ -60,11 +57,7 @@ impl Replica {
     }
 
     /// Applies the statements of the next records; returns whether there were any.
-    fn rebuild_records(
-        &mut self,
-        restore: &mut RestoreRow,
-        work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    fn rebuild_records(&mut self, restore: &mut RestoreRow, work: &mut Work<'_>) -> Result<bool> {
         if has_unfinished_recalls(&work.draft)? {
             if restore.rebuilt == 0 {
                 // The backup was made while a recall was being carried out, so some of its decisions
@@ -114,7 +107,7 @@ impl Replica {
     }
 
     /// Whoever can change a backup can make its digests fit, but cannot forge a member's signature.
-    fn check_signature(&self, record: &VerifiedRecord) -> Result<(), LedgerError> {
+    fn check_signature(&self, record: &VerifiedRecord) -> Result<()> {
         let Header { feed, sequence, .. } = *record.header();
         let corrupt = |why: &dyn std::fmt::Display| {
             LedgerError::corrupt(
@@ -138,11 +131,7 @@ impl Replica {
 
     /// If statements came back erased, re-evaluates the next subjects; returns whether some are
     /// left.
-    fn revisit_restored(
-        &mut self,
-        restore: &RestoreRow,
-        work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    fn revisit_restored(&mut self, restore: &RestoreRow, work: &mut Work<'_>) -> Result<bool> {
         if restore.erased == 0 {
             return Ok(false);
         }

@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::ledger::rows::{HeadRow, IndexRow, LogRow, StoredRow as _};
 use crate::ledger::{
-    Column, Ledger, LedgerError, feed_key, feed_of_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, Result, feed_key, feed_of_key, index_key, number_key, row,
 };
 
 /// For each void feed, the first void sequence number.
@@ -25,7 +25,7 @@ pub(crate) struct Heads {
 
 impl Heads {
     /// Reads every head from a ledger, and from where on feeds are void.
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids), LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<(Self, Voids)> {
         let corrupt = |what: String| LedgerError::corrupt(Column::Heads, what);
         let mut feeds = BTreeMap::new();
         let mut voids = Voids::new();
@@ -116,11 +116,7 @@ pub fn frontier_digest(heads: impl Iterator<Item = (FeedId, u64, Option<RecordId
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn record_at(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    sequence: u64,
-) -> Result<Option<LogRow>, LedgerError> {
+pub fn record_at(ledger: &dyn Ledger, feed: FeedId, sequence: u64) -> Result<Option<LogRow>> {
     let Some(index) = row::<IndexRow>(ledger, &index_key(feed, sequence))? else {
         return Ok(None);
     };
@@ -132,7 +128,7 @@ pub(crate) fn verified_at(
     ledger: &dyn Ledger,
     feed: FeedId,
     sequence: u64,
-) -> Result<Option<VerifiedRecord>, LedgerError> {
+) -> Result<Option<VerifiedRecord>> {
     record_at(ledger, feed, sequence)?
         .map(|row| row.verified())
         .transpose()
@@ -144,7 +140,7 @@ pub(crate) fn on_line(
     feed: FeedId,
     sequence: u64,
     id: RecordId,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let known: Option<IndexRow> = row(ledger, &index_key(feed, sequence))?;
     Ok(known.is_some_and(|known| known.id == id.0))
 }
@@ -153,7 +149,7 @@ pub(crate) fn on_line(
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn head_of(ledger: &dyn Ledger, feed: FeedId) -> Result<Option<SignedHead>, LedgerError> {
+pub fn head_of(ledger: &dyn Ledger, feed: FeedId) -> Result<Option<SignedHead>> {
     let (heads, _) = Heads::read(ledger)?;
     let head = heads.get(feed);
     Ok(head.and_then(|head| {

@@ -2,7 +2,7 @@
 //! answer.
 
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{Draft, LedgerError};
+use crate::ledger::{Draft, Result};
 use crate::replica::step::interface::{IdempotencyKey, Published};
 
 /// What was executed before under a request's idempotency key.
@@ -21,10 +21,7 @@ pub(crate) enum PriorRequest {
 
 impl PriorRequest {
     /// Looks the request's key up; a request without a key is always new.
-    pub(crate) fn of(
-        request: Option<&IdempotencyKey>,
-        draft: &Draft<'_>,
-    ) -> Result<Self, LedgerError> {
+    pub(crate) fn of(request: Option<&IdempotencyKey>, draft: &Draft<'_>) -> Result<Self> {
         let Some(request) = request else {
             return Ok(Self::None);
         };

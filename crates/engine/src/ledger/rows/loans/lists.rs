@@ -5,7 +5,7 @@ use interlock_types::loans::{LoanState, LoanStatus};
 use prost::Message;
 
 use super::LoanRow;
-use crate::ledger::{Ledger, LedgerError, row, rows_under};
+use crate::ledger::{Ledger, Result, row, rows_under};
 
 /// How long after its first absence a loan can end.
 const GRACE_PERIOD: Span = Span::from_days(7);
@@ -137,8 +137,8 @@ impl LoanListRow {
     /// The list with this name. If none has been finished, its date precedes all others.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn read(ledger: &dyn Ledger, name: &str) -> Result<Self, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn read(ledger: &dyn Ledger, name: &str) -> Result<Self> {
         let stored = row(ledger, &Self::key(name))?;
         Ok(stored.unwrap_or_else(|| Self {
             edition: ListEdition {
@@ -152,8 +152,8 @@ impl LoanListRow {
     /// All lists, ordered by name.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn all(ledger: &dyn Ledger) -> Result<Vec<Self>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn all(ledger: &dyn Ledger) -> Result<Vec<Self>> {
         rows_under(ledger, Self::PREFIX)
     }
 

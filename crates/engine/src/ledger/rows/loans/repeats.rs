@@ -9,7 +9,7 @@ use prost::Message;
 use super::super::StoredRow;
 use super::super::compact::{Reader, Writer};
 use super::{DatedState, ImportMark, LoanRow};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, LedgerError, Result};
 
 /// The most states that one state carries. Adding one reads all the others.
 const MAX_REPEATS: u32 = 127;
@@ -40,7 +40,7 @@ impl StoredRow for PackedLoanRow {
         self.0.encode_to_vec()
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn decode(bytes: &[u8]) -> Result<Self> {
         Message::decode(bytes)
             .map(Self)
             .map_err(|error| LedgerError::corrupt(Self::COLUMN, error))
@@ -54,7 +54,7 @@ impl StoredRow for LoanRow {
         self.encode_to_vec()
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn decode(bytes: &[u8]) -> Result<Self> {
         let PackedLoanRow(mut row) = PackedLoanRow::decode(bytes)?;
         let count = row.state_count();
         row.unpack(|_| true);

@@ -11,7 +11,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::evidence::PositionedStatement;
 
 use crate::ledger::rows::{DisputeDayRow, HeadRow, StatementRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, dispute_day, dispute_day_key, feed_key, row};
+use crate::ledger::{Column, Ledger, Result, dispute_day, dispute_day_key, feed_key, row};
 
 /// Why a well-formed statement does not count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,12 +47,12 @@ impl Ineligible {
 /// Decodes statements, and returns with each why it does not count, if so.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub(crate) fn check_eligibility(
     ledger: &dyn Ledger,
     charters: &Charters,
     rows: &[StatementRow],
-) -> Result<Vec<(PositionedStatement, Option<Ineligible>)>, LedgerError> {
+) -> Result<Vec<(PositionedStatement, Option<Ineligible>)>> {
     let mut eligibility = Eligibility::new(ledger, charters);
     rows.iter().map(|row| eligibility.check(row)).collect()
 }
@@ -60,12 +60,12 @@ pub(crate) fn check_eligibility(
 /// How many of the member's disputes of that day count before the position `at`.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub(crate) fn disputes_counted_before(
     ledger: &dyn Ledger,
     charters: &Charters,
     at: Position,
-) -> Result<u64, LedgerError> {
+) -> Result<u64> {
     Eligibility::new(ledger, charters).disputes_before(at)
 }
 
@@ -92,7 +92,7 @@ impl<'a> Eligibility<'a> {
     pub(crate) fn check(
         &mut self,
         row: &StatementRow,
-    ) -> Result<(PositionedStatement, Option<Ineligible>), LedgerError> {
+    ) -> Result<(PositionedStatement, Option<Ineligible>)> {
         let placed = row.placed()?;
         let why = match self.check_place(row)? {
             None if !self.charters.may_issue(row.feed_id(), &placed.statement) => {
@@ -111,7 +111,7 @@ impl<'a> Eligibility<'a> {
     }
 
     /// Why no statement at this place counts, whatever its content.
-    fn check_place(&mut self, row: &StatementRow) -> Result<Option<Ineligible>, LedgerError> {
+    fn check_place(&mut self, row: &StatementRow) -> Result<Option<Ineligible>> {
         if row.erased {
             return Ok(Some(Ineligible::Erased));
         }
@@ -131,7 +131,7 @@ impl<'a> Eligibility<'a> {
         Ok((row.of_day > most).then_some(Ineligible::TooManyStatements))
     }
 
-    fn void_from(&mut self, feed: FeedId) -> Result<Option<u64>, LedgerError> {
+    fn void_from(&mut self, feed: FeedId) -> Result<Option<u64>> {
         if let Some(known) = self.voids.get(&feed) {
             return Ok(*known);
         }
@@ -142,7 +142,7 @@ impl<'a> Eligibility<'a> {
     }
 
     /// Checks the daily limit of the dispute's member.
-    fn check_dispute(&mut self, at: Position) -> Result<Option<Ineligible>, LedgerError> {
+    fn check_dispute(&mut self, at: Position) -> Result<Option<Ineligible>> {
         let most = self.charters.limits_at(at.time).disputes_a_day;
         // Counting the rows is much cheaper than checking each, and gives an upper bound.
         let (from, _) = dispute_day(at.member, at.time);
@@ -156,7 +156,7 @@ impl<'a> Eligibility<'a> {
         Ok((self.disputes_before(at)? >= most).then_some(Ineligible::TooManyDisputes))
     }
 
-    fn disputes_before(&mut self, at: Position) -> Result<u64, LedgerError> {
+    fn disputes_before(&mut self, at: Position) -> Result<u64> {
         let (from, _) = dispute_day(at.member, at.time);
         let mut before = 0;
         for (_, value) in

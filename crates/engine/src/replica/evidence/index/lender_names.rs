@@ -4,18 +4,15 @@
 use interlock_record::{Entry, NEWEST_RULES, Statement};
 
 use crate::ledger::rows::LogRow;
-use crate::ledger::{Ledger, LedgerError, number_key, row};
+use crate::ledger::{Ledger, Result, number_key, row};
 use crate::replica::evidence::index::targets::{TargetKind, target};
 use crate::replica::step::journal::JournalEvent;
 
 /// Whether a statement is an activity, or refers to something that may be one.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn statement_names_lender(
-    ledger: &dyn Ledger,
-    statement: &Statement,
-) -> Result<bool, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn statement_names_lender(ledger: &dyn Ledger, statement: &Statement) -> Result<bool> {
     let Some(id) = statement.target() else {
         return Ok(matches!(statement, Statement::Activity(_)));
     };
@@ -27,8 +24,8 @@ pub fn statement_names_lender(
 /// Whether the feed in a journal event may be that of a lender where someone applied or borrowed.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn event_names_lender(ledger: &dyn Ledger, event: &JournalEvent) -> Result<bool, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn event_names_lender(ledger: &dyn Ledger, event: &JournalEvent) -> Result<bool> {
     // With a subject, these are about a flag or a cure.
     let JournalEvent::Statement {
         kind: "withdraw" | "dispute" | "resolve",

@@ -8,7 +8,7 @@ use interlock_rules::evidence::recalls;
 
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, end_of_prefix, feed_key, index_key, number_key, row,
+    Column, Ledger, LedgerError, Result, end_of_prefix, feed_key, index_key, number_key, row,
 };
 use crate::replica::step::heads::{record_at, verified_at};
 
@@ -49,7 +49,7 @@ pub(crate) fn recalled_subjects(
     limits: &mut SearchLimits,
     charters: &Charters,
     ledger: &dyn Ledger,
-) -> Result<RecalledSubjects, LedgerError> {
+) -> Result<RecalledSubjects> {
     // The index is sorted by member, feed and sequence.
     let mut next = at.member.padded().as_slice().max(from).to_vec();
     let end = end_of_prefix(at.member.padded());
@@ -100,13 +100,8 @@ pub(crate) fn recalled_subjects(
 
 /// The sequence number of a feed's first record that is not earlier than `time`; one more than the last
 /// record's if there is none. The record `earlier` is earlier.
-fn first_since(
-    time: Time,
-    feed: FeedId,
-    mut earlier: u64,
-    ledger: &dyn Ledger,
-) -> Result<u64, LedgerError> {
-    let is_earlier = |sequence: u64| -> Result<bool, LedgerError> {
+fn first_since(time: Time, feed: FeedId, mut earlier: u64, ledger: &dyn Ledger) -> Result<u64> {
+    let is_earlier = |sequence: u64| -> Result<bool> {
         Ok(verified_at(ledger, feed, sequence)?.is_some_and(|it| it.header().time < time))
     };
 
@@ -127,7 +122,7 @@ fn first_since(
     Ok(first)
 }
 
-fn record_of_index(ledger: &dyn Ledger, value: &[u8]) -> Result<LogRow, LedgerError> {
+fn record_of_index(ledger: &dyn Ledger, value: &[u8]) -> Result<LogRow> {
     let arrival = IndexRow::decode(value)?.arrival;
     row::<LogRow>(ledger, &number_key(arrival))?.ok_or_else(|| {
         LedgerError::corrupt(
@@ -142,7 +137,7 @@ pub(crate) fn subjects_flagged_in(
     release: &Release,
     charters: &Charters,
     ledger: &dyn Ledger,
-) -> Result<Vec<SubjectTag>, LedgerError> {
+) -> Result<Vec<SubjectTag>> {
     let row = record_at(ledger, release.feed, release.sequence)?;
     let Some(row) = row.filter(|row| row.held) else {
         return Ok(Vec::new());

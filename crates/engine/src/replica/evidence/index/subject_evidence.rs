@@ -5,7 +5,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::evidence::{Evidence, Ids, PositionedStatement, assemble};
 
 use crate::ledger::rows::StatementRow;
-use crate::ledger::{EvidenceSize, Ledger, LedgerError, evidence_of};
+use crate::ledger::{EvidenceSize, Ledger, Result, evidence_of};
 use crate::replica::evidence::index::Eligibility;
 use crate::replica::step::work::Work;
 
@@ -35,12 +35,12 @@ impl SubjectEvidence {
 /// Reads the evidence on a subject: the statements that concern it and count.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn subject_evidence(
     ledger: &dyn Ledger,
     charters: &Charters,
     subject: SubjectTag,
-) -> Result<SubjectEvidence, LedgerError> {
+) -> Result<SubjectEvidence> {
     subject_evidence_by(&mut Eligibility::new(ledger, charters), ledger, subject)
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn subject_evidence_by(
     eligibility: &mut Eligibility<'_>,
     ledger: &dyn Ledger,
     subject: SubjectTag,
-) -> Result<SubjectEvidence, LedgerError> {
+) -> Result<SubjectEvidence> {
     let Some(rows) = evidence_of(ledger, subject)? else {
         return Ok(SubjectEvidence::default());
     };
@@ -66,7 +66,7 @@ pub(crate) fn add_evidence(
     subject: SubjectTag,
     row: &StatementRow,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     match work.draft.insert_evidence(subject, row)? {
         None => {}
         Some(EvidenceSize::Small) => _ = work.touched.insert(subject),

@@ -8,8 +8,7 @@ use interlock_record::{
 
 use crate::ledger::rows::{EncodedLogRow, MissingContentRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, hole_key, number_key, place_of_target, row, target_key,
-    target_prefix,
+    Column, Ledger, Result, hole_key, number_key, place_of_target, row, target_key, target_prefix,
 };
 use crate::replica::step::work::Work;
 
@@ -47,8 +46,8 @@ impl Target {
 /// Finds a statement by its id, if its record has arrived.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Target>> {
     let Some(KnownStatement {
         key,
         value,
@@ -85,11 +84,8 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
 /// The salt of a statement, unless its content is missing or destroyed.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub(crate) fn salt_of(
-    ledger: &dyn Ledger,
-    id: StatementId,
-) -> Result<Option<[u8; SALT_BYTES]>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub(crate) fn salt_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<[u8; SALT_BYTES]>> {
     Ok(known_statement(ledger, id)?.and_then(|known| Some(known.kept()?.0)))
 }
 
@@ -118,7 +114,7 @@ impl KnownStatement {
 pub(crate) fn known_statement(
     ledger: &dyn Ledger,
     id: StatementId,
-) -> Result<Option<KnownStatement>, LedgerError> {
+) -> Result<Option<KnownStatement>> {
     for (key, value) in ledger.prefix(Column::Targets, target_prefix(&id))? {
         let Some((arrival, index)) = place_of_target(&key) else {
             continue;
@@ -157,8 +153,8 @@ pub(crate) fn known_statement(
 /// The subject that a statement concerns, if that is known.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn subject_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<SubjectTag>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn subject_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<SubjectTag>> {
     Ok(target(ledger, id)?.and_then(|target| target.subject))
 }
 

@@ -9,7 +9,7 @@ use interlock_record::{Position, SubjectTag};
 use interlock_rules::timeline::FlagScore;
 
 use super::{EvidenceReader, History, TagHistory};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::index::SubjectEvidence;
 
 /// What the rules make of one tag's evidence. Each part is computed when it is first needed.
@@ -32,7 +32,7 @@ impl EvidenceCache {
         &self,
         reader: EvidenceReader<'a>,
         tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<History<'a>, LedgerError> {
+    ) -> Result<History<'a>> {
         let mut history = reader.history([])?;
         for tag in tags {
             if history.tag(tag).is_none() {
@@ -42,11 +42,7 @@ impl EvidenceCache {
         Ok(history)
     }
 
-    fn tag<'a>(
-        &self,
-        reader: EvidenceReader<'a>,
-        tag: SubjectTag,
-    ) -> Result<TagHistory<'a>, LedgerError> {
+    fn tag<'a>(&self, reader: EvidenceReader<'a>, tag: SubjectTag) -> Result<TagHistory<'a>> {
         let mut cached = self.0.borrow_mut();
         if let Some((known, evaluation)) = cached.get(&tag) {
             return Ok(TagHistory::evaluated(

@@ -12,7 +12,9 @@ use prost::Message;
 
 use super::{EvidenceReader, KnownFlag};
 use crate::ledger::rows::StatementRow;
-use crate::ledger::{Column, Draft, Ledger as _, LedgerError, Row, end_of_prefix, recall_key};
+use crate::ledger::{
+    Column, Draft, Ledger as _, LedgerError, Result, Row, end_of_prefix, recall_key,
+};
 use crate::replica::evidence::index::{Eligibility, subject_of};
 
 /// The key prefix of the delays by time, in the column `meta`.
@@ -64,7 +66,7 @@ impl DelayedReport {
     }
 
     /// Removes one page of the delays that began before `end`.
-    pub(crate) fn remove_before(end: Time, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn remove_before(end: Time, draft: &mut Draft<'_>) -> Result<()> {
         Self::remove(
             draft.range(Column::Meta, DELAYS, &time_key(end.micros()), PAGE)?,
             draft,
@@ -72,14 +74,14 @@ impl DelayedReport {
     }
 
     /// Removes the delays of an erased flag.
-    pub(crate) fn remove_of(flag: StatementId, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn remove_of(flag: StatementId, draft: &mut Draft<'_>) -> Result<()> {
         Self::remove(
             draft.prefix(Column::Meta, &[BY_FLAG, &flag.0].concat())?,
             draft,
         )
     }
 
-    fn remove(rows: Vec<Row>, draft: &mut Draft<'_>) -> Result<(), LedgerError> {
+    fn remove(rows: Vec<Row>, draft: &mut Draft<'_>) -> Result<()> {
         for (_, value) in rows {
             for key in Self::read(&value)?.keys() {
                 draft.remove(Column::Meta, key);
@@ -117,7 +119,7 @@ impl DelayedReport {
         ]
     }
 
-    fn read(bytes: &[u8]) -> Result<Self, LedgerError> {
+    fn read(bytes: &[u8]) -> Result<Self> {
         Self::decode(bytes).map_err(|why| LedgerError::corrupt(Column::Meta, why))
     }
 }
@@ -128,7 +130,7 @@ impl EvidenceReader<'_> {
         self,
         recall: &Recall,
         from: &[u8],
-    ) -> Result<Page<DelayedReport>, LedgerError> {
+    ) -> Result<Page<DelayedReport>> {
         let start = time_key(recall.from.map_or(0, Time::micros));
         let end = time_key(recall.to.map_or(i64::MAX, Time::micros));
         let from = from.max(start.as_slice());
@@ -151,7 +153,7 @@ impl EvidenceReader<'_> {
         recall: &Recall,
         at: Time,
         from: &[u8],
-    ) -> Result<Page<Statement>, LedgerError> {
+    ) -> Result<Page<Statement>> {
         if recall.to.is_none_or(|to| to > at) {
             return Ok((Vec::new(), None));
         }
@@ -180,7 +182,7 @@ impl EvidenceReader<'_> {
     }
 
     /// The delay of a flag that was signed late.
-    pub(crate) fn delay(self, flag: StatementId) -> Result<Option<DelayedReport>, LedgerError> {
+    pub(crate) fn delay(self, flag: StatementId) -> Result<Option<DelayedReport>> {
         Ok(self
             .delays(flag)?
             .into_iter()
@@ -188,7 +190,7 @@ impl EvidenceReader<'_> {
     }
 
     /// The reports that have waited to take the place of a withdrawn flag, the oldest first.
-    pub(crate) fn easings(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
+    pub(crate) fn easings(self, flag: StatementId) -> Result<Vec<DelayedReport>> {
         Ok(self
             .delays(flag)?
             .into_iter()
@@ -201,14 +203,14 @@ impl EvidenceReader<'_> {
         self,
         flag: StatementId,
         planned: &[&Recall],
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let Some(delay) = self.delay(flag)? else {
             return Ok(false);
         };
         Ok(planned.iter().any(|it| delay.matches(it)) || self.has_recalled(&delay)?)
     }
 
-    pub(crate) fn has_recalled(self, delay: &DelayedReport) -> Result<bool, LedgerError> {
+    pub(crate) fn has_recalled(self, delay: &DelayedReport) -> Result<bool> {
         Ok(self
             .recalls_since(delay.time())?
             .iter()
@@ -216,7 +218,7 @@ impl EvidenceReader<'_> {
     }
 
     /// This member's valid recalls from a time on, each with its time.
-    pub(crate) fn recalls_since(self, since: Time) -> Result<Vec<(Time, Recall)>, LedgerError> {
+    pub(crate) fn recalls_since(self, since: Time) -> Result<Vec<(Time, Recall)>> {
         let from = recall_key(Position::last(self.member, since.just_before()));
         let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
         let mut found = Vec::new();
@@ -230,10 +232,7 @@ impl EvidenceReader<'_> {
     }
 
     /// The recall in a row, unless it does not count.
-    pub(crate) fn valid_recall(
-        self,
-        row: &[u8],
-    ) -> Result<Option<(Position, Recall)>, LedgerError> {
+    pub(crate) fn valid_recall(self, row: &[u8]) -> Result<Option<(Position, Recall)>> {
         let row = StatementRow::from_bytes(Column::Recalls, row)?;
         let (placed, ineligible) = Eligibility::new(self.ledger, self.charters).check(&row)?;
         Ok(match (placed.statement, ineligible) {
@@ -242,7 +241,7 @@ impl EvidenceReader<'_> {
         })
     }
 
-    fn delays(self, flag: StatementId) -> Result<Vec<DelayedReport>, LedgerError> {
+    fn delays(self, flag: StatementId) -> Result<Vec<DelayedReport>> {
         let rows = self
             .ledger
             .prefix(Column::Meta, &[BY_FLAG, flag.0.as_slice()].concat())?;

@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{LedgerError, row};
+use crate::ledger::{Result, row};
 use crate::replica::evidence::known::{EvidenceReader, History, case_digest, is_digest};
 use crate::replica::step::work::Work;
 
@@ -21,7 +21,7 @@ pub(crate) fn keep_repayment(
     member: MemberId,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let reader = EvidenceReader {
         ledger: &work.draft,
         charters,
@@ -67,7 +67,7 @@ pub(crate) fn keep_repayment(
 
 impl History<'_> {
     /// When a case was last repaid, according to statements that are erased.
-    pub(crate) fn erased_repayment(&self, case: &str) -> Result<Option<Time>, LedgerError> {
+    pub(crate) fn erased_repayment(&self, case: &str) -> Result<Option<Time>> {
         let mut latest = None;
         for on in &self.tags {
             let kept =

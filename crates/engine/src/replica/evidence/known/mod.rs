@@ -22,7 +22,7 @@ use interlock_rules::timeline::{
 };
 
 use crate::ledger::rows::{LoanRow, LocalRow, PackedLoanRow};
-use crate::ledger::{Ledger, LedgerError, loan_key, row};
+use crate::ledger::{Ledger, Result, loan_key, row};
 use crate::replica::evidence::index::{SubjectEvidence, known_statement, subject_evidence};
 
 use cache::Evaluation;
@@ -53,7 +53,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// What only this member knows about a subject.
-    pub(crate) fn local(self, tag: SubjectTag) -> Result<LocalRow, LedgerError> {
+    pub(crate) fn local(self, tag: SubjectTag) -> Result<LocalRow> {
         Ok(row(self.ledger, tag.as_bytes())?.unwrap_or_default())
     }
 
@@ -62,7 +62,7 @@ impl<'a> EvidenceReader<'a> {
         EvaluationContext::consortium(self.charters)
     }
 
-    pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>, LedgerError> {
+    pub(crate) fn tag(self, tag: SubjectTag) -> Result<TagHistory<'a>> {
         Ok(TagHistory::new(
             self,
             tag,
@@ -71,16 +71,16 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// The row of a loan, unless it has expired.
-    pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
+    pub(crate) fn loan_row(self, number: &str) -> Result<Option<LoanRow>> {
         Ok(self.unexpired(row(self.ledger, &loan_key(number))?))
     }
 
     /// Like [`Self::loan_row`], without unpacking its states.
-    pub(crate) fn packed_loan_row(self, number: &str) -> Result<Option<LoanRow>, LedgerError> {
+    pub(crate) fn packed_loan_row(self, number: &str) -> Result<Option<LoanRow>> {
         self.packed_loan_row_at(&loan_key(number))
     }
 
-    pub(crate) fn packed_loan_row_at(self, key: &[u8]) -> Result<Option<LoanRow>, LedgerError> {
+    pub(crate) fn packed_loan_row_at(self, key: &[u8]) -> Result<Option<LoanRow>> {
         Ok(self.unexpired(row::<PackedLoanRow>(self.ledger, key)?.map(|it| it.0)))
     }
 
@@ -95,14 +95,14 @@ impl<'a> EvidenceReader<'a> {
     /// The statement with this id, unless its content is missing or destroyed.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn statement(self, id: StatementId) -> Result<Option<Statement>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn statement(self, id: StatementId) -> Result<Option<Statement>> {
         Ok(known_statement(self.ledger, id)?.and_then(|it| Statement::reread(it.kept()?.1)))
     }
 
     /// The flags of the same case that this member raised in one record with the flag `id`, under other
     /// types of identifier: an ID number and a phone, say.
-    pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>, LedgerError> {
+    pub(crate) fn siblings(self, id: StatementId, case: &str) -> Result<Vec<Flag>> {
         let known = known_statement(self.ledger, id)?;
         let Some(known) = known.filter(|it| it.position.member == self.member) else {
             return Ok(Vec::new());
@@ -134,10 +134,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// Reads these tags, each once, in the order given.
-    pub(crate) fn history(
-        self,
-        tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<History<'a>, LedgerError> {
+    pub(crate) fn history(self, tags: impl IntoIterator<Item = SubjectTag>) -> Result<History<'a>> {
         let mut history = History {
             reader: self,
             tags: Vec::new(),
@@ -158,10 +155,7 @@ impl History<'_> {
         self.tags.iter().find(|on| on.tag == tag)
     }
 
-    pub(crate) fn extend(
-        &mut self,
-        tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn extend(&mut self, tags: impl IntoIterator<Item = SubjectTag>) -> Result<()> {
         for tag in tags {
             if self.tag(tag).is_none() {
                 self.tags.push(self.reader.tag(tag)?);
@@ -175,7 +169,7 @@ impl History<'_> {
         &mut self,
         case: &str,
         filter: impl Fn(StatementId) -> bool,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let siblings = self.siblings(case, filter)?;
         self.extend(siblings.iter().map(|flag| flag.subject))
     }
@@ -186,7 +180,7 @@ impl History<'_> {
         &self,
         case: &str,
         filter: impl Fn(StatementId) -> bool,
-    ) -> Result<Vec<Flag>, LedgerError> {
+    ) -> Result<Vec<Flag>> {
         let mut siblings = Vec::new();
         for it in self.own_flags(|it| filter(it.placed.id) && it.has_case(Some(case))) {
             let is_renewed = matches!(it.account().standing, FlagStatus::Replaced)

@@ -10,7 +10,7 @@ use super::{Checked, Performed, authored, conflict, detail};
 use crate::ledger::rows::{
     ApprovalRow, CustomerRow, DecisionRow, PendingChangeRow, RequestRow, UnapprovedRow, measure,
 };
-use crate::ledger::{Column, LedgerError, approval_key};
+use crate::ledger::{Column, Result, approval_key};
 use crate::local::{
     APPROVAL_LIFETIME, ActKind, ActionError, ActionOutcome, Actor, AuditDetail, LEAST_GUARDED,
     MAX_PENDING_APPROVALS, ManualAction, Registration, tag_bytes,
@@ -28,7 +28,7 @@ pub(crate) struct ApprovalExpiry {
 }
 
 impl ApprovalExpiry {
-    pub(crate) fn run(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn run(&mut self, work: &mut Work<'_>) -> Result<()> {
         let horizon = work.horizon();
         if self.next.is_some_and(|next| horizon.micros() < next) {
             return Ok(());
@@ -48,7 +48,7 @@ impl ApprovalExpiry {
 }
 
 /// Whether an action can impose, lift or bring back FREEZE or more.
-pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
+pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool> {
     match checked.act {
         ManualAction::Exempt { .. } | ManualAction::Override { .. }
             if checked.terms.measure >= LEAST_GUARDED =>
@@ -68,7 +68,7 @@ pub(super) fn is_needed(checked: &Checked, work: &Work<'_>) -> Result<bool, Ledg
 }
 
 /// Whether FREEZE or more is set by an override, announced or scheduled, on any tag that the action may cover.
-fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerError> {
+fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool> {
     let mut tags = checked.subjects();
     for member in checked.changes.values().flat_map(|local| &local.customers) {
         let customer = work.customer(&member.reference)?;
@@ -78,7 +78,7 @@ fn involves_guarded(checked: &Checked, work: &Work<'_>) -> Result<bool, LedgerEr
 }
 
 /// Whether FREEZE or more is set by an override, in force, announced or scheduled on any of these tags.
-pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<bool, LedgerError> {
+pub(crate) fn is_guarded(tags: BTreeSet<SubjectTag>, work: &Work<'_>) -> Result<bool> {
     for tag in tags {
         let overriding = work.local(tag)?.overriding;
         let decided = work.draft.row::<DecisionRow>(&tag.0)?.unwrap_or_default();
@@ -104,7 +104,7 @@ pub(super) fn request(
     token: String,
     request: Option<IdempotencyKey>,
     work: &mut Work<'_>,
-) -> Result<ActionError, LedgerError> {
+) -> Result<ActionError> {
     if ApprovalRow::stored(&work.draft)?.len() >= MAX_PENDING_APPROVALS {
         return Ok(ActionError::TooManyPending);
     }
@@ -178,7 +178,7 @@ pub(crate) fn remember_unapproved(
 }
 
 /// The answer to a retry of a write that has not been approved.
-pub(crate) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError, LedgerError> {
+pub(crate) fn state(row: &UnapprovedRow, work: &Work<'_>) -> Result<ActionError> {
     Ok(match ApprovalRow::find(&work.draft, row.id, work.now)? {
         Some(ApprovalRow {
             superseded_by: Some(audit),
@@ -200,7 +200,7 @@ pub(super) fn approve(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<Performed, LedgerError> {
+) -> Result<Performed> {
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
         return Ok(Err(ActionError::NotPending(id)));
     };
@@ -258,11 +258,7 @@ pub(crate) fn check_approver(
 }
 
 /// Discards a pending action.
-pub(super) fn reject(
-    id: u64,
-    person: &Actor,
-    work: &mut Work<'_>,
-) -> Result<Performed, LedgerError> {
+pub(super) fn reject(id: u64, person: &Actor, work: &mut Work<'_>) -> Result<Performed> {
     let Some(row) = ApprovalRow::find(&work.draft, id, work.now)? else {
         return Ok(Err(ActionError::NotPending(id)));
     };
@@ -283,7 +279,7 @@ pub(crate) fn drop_outdated_requests(
     new: Registration<'_>,
     person: &Actor,
     work: &mut Work<'_>,
-) -> Result<Vec<u64>, LedgerError> {
+) -> Result<Vec<u64>> {
     let outdated = pending.extract_if(.., |row| row.is_outdated_by(old, new));
     outdated
         .map(|row| refuse(&row, "APPROVAL_DROPPED", person, work).map(|_| row.id()))
@@ -291,12 +287,7 @@ pub(crate) fn drop_outdated_requests(
 }
 
 /// Removes a request so that a retry finds it rejected, and returns the number of the audit entry.
-fn refuse(
-    row: &ApprovalRow,
-    act: &str,
-    person: &Actor,
-    work: &mut Work<'_>,
-) -> Result<u64, LedgerError> {
+fn refuse(row: &ApprovalRow, act: &str, person: &Actor, work: &mut Work<'_>) -> Result<u64> {
     update_request(row, work, |unapproved| RequestRow {
         unapproved: Some(UnapprovedRow {
             is_rejected: true,
@@ -312,7 +303,7 @@ pub(super) fn supersede(
     tags: &BTreeSet<SubjectTag>,
     audit: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for row in ApprovalRow::stored(&work.draft)? {
         if row.subjects().any(|tag| tags.contains(&tag)) {
             work.draft.put(
@@ -328,23 +319,13 @@ pub(super) fn supersede(
 }
 
 /// Removes a request, and returns the number of the audit entry that says why.
-fn close(
-    row: &ApprovalRow,
-    act: &str,
-    person: &Actor,
-    work: &mut Work<'_>,
-) -> Result<u64, LedgerError> {
+fn close(row: &ApprovalRow, act: &str, person: &Actor, work: &mut Work<'_>) -> Result<u64> {
     work.draft.remove(Column::Meta, approval_key(row.id()));
     audit_answer(row.id(), act, person, work)
 }
 
 /// Audits the end of a request, and returns the entry's number.
-pub(crate) fn audit_answer(
-    id: u64,
-    act: &str,
-    person: &Actor,
-    work: &mut Work<'_>,
-) -> Result<u64, LedgerError> {
+pub(crate) fn audit_answer(id: u64, act: &str, person: &Actor, work: &mut Work<'_>) -> Result<u64> {
     let requested = work.read_audit(id)?.unwrap_or_default();
     let detail = AuditDetail {
         text: format!("request {id}, {}", requested.detail),
@@ -365,7 +346,7 @@ pub(crate) fn audit_bypass(
     subject: Option<SubjectTag>,
     audit: u64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let detail = format!("entry {audit}, without a second token").into();
     work.append_audit(person, "APPROVAL_BYPASSED", subject, detail)
         .map(drop)
@@ -376,7 +357,7 @@ fn update_request(
     row: &ApprovalRow,
     work: &mut Work<'_>,
     answer: impl FnOnce(UnapprovedRow) -> RequestRow,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let Some(key) = &row.request_key else {
         return Ok(());
     };

@@ -4,7 +4,7 @@ use interlock_record::{SubjectTag, saturating_u64};
 
 use super::{remember_audited, state};
 use crate::ledger::rows::{BrakeAnswerRow, RequestRow};
-use crate::ledger::{BRAKED, Column, Ledger as _, LedgerError, MetaKey, end_of_prefix};
+use crate::ledger::{BRAKED, Column, Ledger as _, MetaKey, Result, end_of_prefix};
 use crate::local::{ActionError, Actor};
 use crate::replica::decide::Decisions;
 use crate::replica::step::idempotency::PriorRequest;
@@ -17,7 +17,7 @@ pub(crate) fn answer_brake(
     limit: usize,
     decisions: &mut Decisions,
     work: &mut Work<'_>,
-) -> Result<Result<BrakeAnswered, ActionError>, LedgerError> {
+) -> Result<Result<BrakeAnswered, ActionError>> {
     match PriorRequest::of(request.as_ref(), &work.draft)? {
         PriorRequest::None => {}
         PriorRequest::Done(RequestRow {

@@ -1,6 +1,6 @@
 //! Detects manual actions that were taken on a person after the caller last looked.
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::{ActKind, ActionError, ManualAction, Profile};
 use crate::replica::step::work::Work;
 
@@ -8,11 +8,7 @@ use crate::replica::step::work::Work;
 const MAX_SEARCHED: u64 = 10_000;
 
 /// The conflict with an action whose audit number is above `seen`, if there is one.
-pub(super) fn since(
-    seen: u64,
-    profile: &Profile,
-    work: &Work<'_>,
-) -> Result<Option<ActionError>, LedgerError> {
+pub(super) fn since(seen: u64, profile: &Profile, work: &Work<'_>) -> Result<Option<ActionError>> {
     let next = work.next_audit()?;
     let first = seen.saturating_add(1);
     if next.saturating_sub(first) > MAX_SEARCHED {
@@ -50,7 +46,7 @@ pub(super) fn latest_stored(profile: &Profile) -> Option<u64> {
 }
 
 /// The conflict with the action that has this audit number.
-pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<ActionError, LedgerError> {
+pub(super) fn with(audit: u64, work: &Work<'_>) -> Result<ActionError> {
     let entry = work.read_audit(audit)?.unwrap_or_default();
     Ok(ActionError::Conflict {
         audit,

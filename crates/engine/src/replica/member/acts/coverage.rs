@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::charter::Charters;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{ActRow, LocalRow, ScopeRow};
 use crate::local::{
     ActKind, ActTarget, ActionError, IdentifierTags, ManualAction, Profile, TagRows, read_tags,
@@ -36,7 +36,7 @@ impl Coverage {
         act: &ManualAction,
         charters: &Charters,
         work: &Work<'_>,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let epoch = charters.at(work.now).pepper_epoch;
         let bare_tag = match (&target.identifiers[..], &target.customer) {
             (
@@ -81,7 +81,7 @@ impl Coverage {
         kind: ActKind,
         mut act: ActRow,
         work: &Work<'_>,
-    ) -> Result<LocalUpdates, LedgerError> {
+    ) -> Result<LocalUpdates> {
         let mut covers = self.profile.subjects();
         let mut holder = self.holder();
         for (source, earlier) in self.live(kind, work.now) {
@@ -128,7 +128,7 @@ impl Coverage {
         kind: ActKind,
         audit: u64,
         work: &Work<'_>,
-    ) -> Result<Result<(Measure, LocalUpdates), ActionError>, LedgerError> {
+    ) -> Result<Result<(Measure, LocalUpdates), ActionError>> {
         let is_direct = |(source, _): &(&TagRows, &ActRow)| {
             self.is_named(source.tag) || self.profile.identifiers[source.identifier].is_document()
         };
@@ -231,11 +231,7 @@ impl Coverage {
 }
 
 /// The registered identifier that has this tag, if its type is known.
-fn registered(
-    tag: SubjectTag,
-    epoch: u32,
-    work: &Work<'_>,
-) -> Result<Option<IdentifierTags>, LedgerError> {
+fn registered(tag: SubjectTag, epoch: u32, work: &Work<'_>) -> Result<Option<IdentifierTags>> {
     for member in work.local(tag)?.customers {
         let customer = work.customer(&member.reference)?;
         let mut identifiers = customer

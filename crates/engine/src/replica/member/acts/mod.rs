@@ -20,7 +20,7 @@ use interlock_rules::policy::Schedule;
 use interlock_types::audit::AuditFacts;
 
 use self::coverage::{Coverage, LocalUpdates};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{ActRow, LocalRow, RequestRow, ScopeRow};
 use crate::local::{
     ActKind, ActTarget, ActionError, ActionOutcome, Actor, ApplyInputs, AuditDetail, MAX_OVERRIDE,
@@ -41,7 +41,7 @@ pub(crate) fn perform(
     decisions: &mut Decisions,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<Performed, LedgerError> {
+) -> Result<Performed> {
     let ActRequest {
         action,
         person,
@@ -147,7 +147,7 @@ impl Checked {
         decisions: &mut Decisions,
         feeds: &Feeds,
         work: &Work<'_>,
-    ) -> Result<Result<Self, ActionError>, LedgerError> {
+    ) -> Result<Result<Self, ActionError>> {
         let policies = decisions.own_policies(&feeds.charters);
         let planned = plan(&act, &authored(&person, work)?, &coverage, &policies, work)?;
         Ok(planned.map(|(terms, changes)| Self {
@@ -205,7 +205,7 @@ impl Checked {
         decisions: &mut Decisions,
         feeds: &Feeds,
         work: &mut Work<'_>,
-    ) -> Result<ActionOutcome, LedgerError> {
+    ) -> Result<ActionOutcome> {
         let act = self.act.name();
         let subject = self.subject();
         let detail = detail(&self.act, self.terms);
@@ -238,7 +238,7 @@ impl Checked {
 }
 
 /// A row with the author, the time and the next audit number.
-fn authored(person: &Actor, work: &Work<'_>) -> Result<ActRow, LedgerError> {
+fn authored(person: &Actor, work: &Work<'_>) -> Result<ActRow> {
     Ok(ActRow {
         at: work.now.micros(),
         by: person.by().to_owned(),
@@ -258,7 +258,7 @@ fn plan(
     coverage: &Coverage,
     policies: &Schedule,
     work: &Work<'_>,
-) -> Result<Planned, LedgerError> {
+) -> Result<Planned> {
     let now = work.now;
     let (kind, measure, until) = match *act {
         ManualAction::Override { measure, .. } if measure > MAX_OVERRIDE => {

@@ -5,7 +5,7 @@ use interlock_types::loans::LoanStatus;
 
 use super::merge::time;
 use super::plan::PlannedLoan;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::AuditDetail;
 use crate::replica::step::interface::{LoanBatch, LoanOutcome};
 use crate::replica::step::work::Work;
@@ -17,7 +17,7 @@ pub(super) fn audit(
     write: &PlannedLoan,
     outcomes: &[LoanOutcome],
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     if batch.undo.is_some() || batch.signs_waiting {
         return Ok(());
     }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use interlock_record::{IdType, SubjectTag};
 use sha2::{Digest as _, Sha256};
 
-use crate::ledger::{Column, LedgerError, MetaKey, is_divided};
+use crate::ledger::{Column, MetaKey, Result, is_divided};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History};
 use crate::replica::step::heads::Heads;
@@ -31,7 +31,7 @@ pub(super) struct Borrowers<'a> {
 }
 
 impl<'a> Borrowers<'a> {
-    pub(super) fn new(reader: EvidenceReader<'a>) -> Result<Self, LedgerError> {
+    pub(super) fn new(reader: EvidenceReader<'a>) -> Result<Self> {
         Ok(Self {
             reader,
             context: hash_context(reader)?,
@@ -40,7 +40,7 @@ impl<'a> Borrowers<'a> {
         })
     }
 
-    pub(super) fn read(&self, identifiers: &[IdentifierTags]) -> Result<Rc<Borrower>, LedgerError> {
+    pub(super) fn read(&self, identifiers: &[IdentifierTags]) -> Result<Rc<Borrower>> {
         let key: Vec<_> = identifiers
             .iter()
             .flat_map(|it| it.all.iter().map(|tag| (it.id_type, *tag)))
@@ -64,12 +64,12 @@ impl<'a> Borrowers<'a> {
     pub(super) fn history(
         &self,
         tags: impl IntoIterator<Item = SubjectTag>,
-    ) -> Result<History<'a>, LedgerError> {
+    ) -> Result<History<'a>> {
         self.evidence.history(self.reader, tags)
     }
 
     /// Hashes the context and the stored evidence on these tags.
-    fn hash_inputs(&self, tags: impl Iterator<Item = SubjectTag>) -> Result<u64, LedgerError> {
+    fn hash_inputs(&self, tags: impl Iterator<Item = SubjectTag>) -> Result<u64> {
         let ledger = self.reader.ledger;
         let mut hash = self.context.clone();
         for tag in tags {
@@ -91,7 +91,7 @@ impl<'a> Borrowers<'a> {
 }
 
 /// Starts the hash of a plan's inputs with those that all loans share.
-fn hash_context(reader: EvidenceReader<'_>) -> Result<Sha256, LedgerError> {
+fn hash_context(reader: EvidenceReader<'_>) -> Result<Sha256> {
     let mut hash = Sha256::new();
     // Another release may plan differently.
     hash.update(env!("CARGO_PKG_VERSION"));

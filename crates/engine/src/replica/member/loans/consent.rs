@@ -5,7 +5,7 @@ use interlock_record::{EraseGround, SubjectTag};
 
 use super::counter::{keep_marker, latest_marker};
 use crate::ledger::rows::ErasedLoan;
-use crate::ledger::{Column, LedgerError, marker_key};
+use crate::ledger::{Column, Result, marker_key};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::replication::erasure::WithdrawnConsent;
 use crate::replica::step::work::Work;
@@ -18,12 +18,8 @@ impl EvidenceReader<'_> {
     /// whose ground is unknown, as after a restore, counts as that.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn is_consent_withdrawn(
-        self,
-        number: &str,
-        tags: &[SubjectTag],
-    ) -> Result<bool, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn is_consent_withdrawn(self, number: &str, tags: &[SubjectTag]) -> Result<bool> {
         let tags = || tags.iter().copied();
         let consent = WithdrawnConsent::of(self.member, number, tags());
         if consent.latest(self.ledger)?.is_some() {

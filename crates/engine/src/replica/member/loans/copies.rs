@@ -3,12 +3,12 @@
 use super::erased::bar_loan;
 use super::repeats::forget_sent;
 use crate::ledger::rows::{CopyChanges, ErasedLoan, OutboxItem, QueuedWrite};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, Result};
 use crate::replica::member::outbox::{enqueue, unreadable, update_outbox};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
-pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn store_copies(changes: CopyChanges, work: &mut Work<'_>) -> Result<()> {
     for (key, value) in changes.rows {
         match value {
             Some(value) => work.draft.put_bytes(Column::Retention, key, value),

@@ -18,7 +18,7 @@ use crate::ledger::rows::{
     CountedLoanRow, LoanRow, LostDispute, OutboxRow, QueuedLoan, QueuedWrite, RequestRow,
     SentReportRow,
 };
-use crate::ledger::{Feature, Ledger, LedgerError, loan_key, marker_key, row};
+use crate::ledger::{Feature, Ledger, Result, loan_key, marker_key, row};
 use crate::local::tag_bytes;
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History, KnownFlag};
@@ -236,7 +236,7 @@ pub(super) fn queue(
     evidence: &EvidenceCache,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let MergedLoan { number, stored, .. } = loan;
     let runs_unshared = |row: &LoanRow| row.grant.is_none() && !row.has_ended();
     let is_reinstated = row.reinstated_at > stored.reinstated_at;
@@ -275,7 +275,7 @@ fn note_queued(
     row: &LoanRow,
     repeat_filter: Option<&RepeatFilter>,
     work: &Work<'_>,
-) -> Result<CountedLoanRow, LedgerError> {
+) -> Result<CountedLoanRow> {
     let had_run = stored.counted.is_some() && stored.counted().has_run;
     let loan = row.counted();
     if !had_run && loan.has_run && is_replaying(&work.draft)? {
@@ -328,7 +328,7 @@ impl History<'_> {
     }
 
     /// The last upheld dispute of a loan's entry.
-    pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<LostDispute>, LedgerError> {
+    pub(super) fn upheld_entry(&self, number: &str) -> Result<Option<LostDispute>> {
         let ledger = self.reader.ledger;
         if !Feature::Counter.is_used_by(ledger)? {
             return Ok(None);
@@ -353,7 +353,7 @@ pub(super) fn latest_marker(
     domain: &str,
     number: &str,
     tags: impl Iterator<Item = SubjectTag>,
-) -> Result<Option<Time>, LedgerError> {
+) -> Result<Option<Time>> {
     let mut latest = None;
     for tag in tags {
         let kept = row::<RequestRow>(ledger, &marker_key(domain, number, tag))?;
@@ -372,12 +372,7 @@ pub(crate) struct DefaultWatch {
 impl DefaultWatch {
     /// Follows this step's withdrawals, disputes and answers at once. Recalls, erasures and missed
     /// deadlines are found by the hourly pass.
-    pub(crate) fn step(
-        &mut self,
-        ticks: bool,
-        feeds: &Feeds,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn step(&mut self, ticks: bool, feeds: &Feeds, work: &mut Work<'_>) -> Result<()> {
         let since = *self.first_step_at.get_or_insert(work.now);
         for id in std::mem::take(&mut work.contested) {
             let own = target(&work.draft, id)?.filter(|it| it.position.member == feeds.own.member);
@@ -414,7 +409,7 @@ fn follow_flag(
     (flag, tag): (StatementId, SubjectTag),
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let Some(number) = own_case_number(&work.draft, flag)? else {
         return Ok(());
     };
@@ -447,11 +442,7 @@ fn follow_flag(
 }
 
 /// Assesses loans of one borrower again, and queues those whose result has changed.
-pub(super) fn reassess(
-    loans: &[LoanRow],
-    feeds: &Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(super) fn reassess(loans: &[LoanRow], feeds: &Feeds, work: &mut Work<'_>) -> Result<()> {
     let history = reader(feeds, work).borrower_history(&loans[0])?;
     let assess = |row: &LoanRow| Some(history.assess_default(row.number(), row));
     let assessed: Vec<_> = loans.iter().map(assess).collect();
@@ -474,12 +465,12 @@ impl EvidenceReader<'_> {
     /// The feed's copy of an activity, if a dispute has ended it. It must not return at the counter.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn disproved_copy(
         self,
         activity: &Activity,
         tags: Vec<SubjectTag>,
-    ) -> Result<Option<StatementId>, LedgerError> {
+    ) -> Result<Option<StatementId>> {
         let Some(number) = &activity.case_ref else {
             return Ok(None);
         };

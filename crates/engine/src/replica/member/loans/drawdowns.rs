@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use interlock_record::ActivityKind;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::CheckRow;
 use crate::replica::evidence::index::subject_evidence;
 use crate::replica::publish::{activities_of_case, own_case_number};
@@ -12,10 +12,7 @@ use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::is_reported;
 use crate::replica::step::work::Work;
 
-pub(crate) fn forget_mistaken_drawdowns(
-    feeds: &mut Feeds,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(crate) fn forget_mistaken_drawdowns(feeds: &mut Feeds, work: &mut Work<'_>) -> Result<()> {
     for (subject, id) in std::mem::take(&mut work.mistaken_activities) {
         // After a restore, only the checks have the loan's number.
         let rows = CheckRow::under(&work.draft, &subject.0)?;

@@ -7,7 +7,7 @@ use super::consent::forget_ground;
 use super::counter::{keep_marker, latest_marker};
 use super::merge::MergedLoan;
 use crate::ledger::rows::{ErasedLoan, LoanRow, PackedLoanRow, RequestRow};
-use crate::ledger::{Column, Ledger, LedgerError, loan_key, marker_key, row};
+use crate::ledger::{Column, Ledger, Result, loan_key, marker_key, row};
 use crate::replica::replication::erasure::WithdrawnConsent;
 use crate::replica::step::interface::LoanCaveat;
 use crate::replica::step::work::Work;
@@ -22,24 +22,20 @@ impl ErasedLoan {
     /// The time up to which the erasures of a loan have been applied.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn known_until(
-        ledger: &dyn Ledger,
-        number: &str,
-        tag: SubjectTag,
-    ) -> Result<Option<i64>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn known_until(ledger: &dyn Ledger, number: &str, tag: SubjectTag) -> Result<Option<i64>> {
         Ok(row::<RequestRow>(ledger, &marker_key(KNOWN, number, tag))?.map(|it| it.time))
     }
 
     /// When a borrower's loan was erased, if it may still not be shared.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn barred_since(
         ledger: &dyn Ledger,
         number: &str,
         tags: impl Iterator<Item = SubjectTag>,
-    ) -> Result<Option<i64>, LedgerError> {
+    ) -> Result<Option<i64>> {
         Ok(latest_marker(ledger, BARRED, number, tags)?.map(Time::micros))
     }
 }
@@ -50,7 +46,7 @@ pub(crate) fn bar_loan(
     tag: SubjectTag,
     erased_at: i64,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for domain in [BARRED, KNOWN] {
         keep_marker(marker_key(domain, number, tag), erased_at, work);
     }
@@ -68,10 +64,7 @@ pub(crate) fn bar_loan(
 
 impl MergedLoan {
     /// Notes in the row whether the loan is barred. Returns a caveat if the report asks to share it regardless.
-    pub(super) fn follow_erasure(
-        &mut self,
-        ledger: &dyn Ledger,
-    ) -> Result<Option<LoanCaveat>, LedgerError> {
+    pub(super) fn follow_erasure(&mut self, ledger: &dyn Ledger) -> Result<Option<LoanCaveat>> {
         // An erasure under one of the stored tags would have cleared `sent`.
         if self.stored.counted.is_some_and(|it| it.sent.is_some())
             && self.borrower == self.stored.borrower()
@@ -94,7 +87,7 @@ impl MergedLoan {
         member: MemberId,
         row: &LoanRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if !self.changes.is_correction {
             return Ok(());
         }

@@ -5,7 +5,7 @@ use interlock_record::{Outcome, Resolve, Statement};
 use super::lost::conceded;
 use super::waiting::BUCKET_BYTES;
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger, LedgerError, loan_key};
+use crate::ledger::{Column, LOANS, Ledger, Result, loan_key};
 use crate::replica::publish::own_case_number;
 use crate::replica::step::interface::SaltedDraft;
 use crate::replica::step::work::Work;
@@ -24,8 +24,8 @@ impl LoanIndex {
     /// The rows of its loans. It stops reading once it has `most`, and may return a few more.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn loans(self, ledger: &dyn Ledger, most: usize) -> Result<Vec<LoanRow>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn loans(self, ledger: &dyn Ledger, most: usize) -> Result<Vec<LoanRow>> {
         let mut rows = Vec::new();
         for (key, _) in ledger.prefix(Column::Meta, self.prefix())? {
             rows.extend(self.bucket(&key[self.prefix().len()..], ledger)?);
@@ -50,7 +50,7 @@ impl LoanIndex {
         was_indexed: bool,
         row: &LoanRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if self.contains(row) == was_indexed {
             return Ok(());
         }
@@ -72,7 +72,7 @@ impl LoanIndex {
         }
     }
 
-    fn bucket(self, bucket: &[u8], ledger: &dyn Ledger) -> Result<Vec<LoanRow>, LedgerError> {
+    fn bucket(self, bucket: &[u8], ledger: &dyn Ledger) -> Result<Vec<LoanRow>> {
         let mut rows = Vec::new();
         for (_, value) in ledger.prefix(Column::Retention, &[LOANS, bucket].concat())? {
             let PackedLoanRow(row) = PackedLoanRow::decode(&value)?;
@@ -85,10 +85,7 @@ impl LoanIndex {
 }
 
 /// Lists the loans whose disputes these statements concede, so that staff need not wait for the next report.
-pub(crate) fn list_conceded_loans(
-    drafts: &[SaltedDraft],
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(crate) fn list_conceded_loans(drafts: &[SaltedDraft], work: &mut Work<'_>) -> Result<()> {
     let disputed = drafts.iter().filter_map(|draft| match &draft.statement {
         Statement::Resolve(Resolve {
             flag,

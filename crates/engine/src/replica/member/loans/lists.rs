@@ -15,7 +15,7 @@ use crate::ledger::rows::{
     Absence, ListEdition, ListMembership, ListTotals, ListedLoanRow, LoanListRow, LoanRow,
     PackedLoanRow, StoredRow as _, can_be_absent,
 };
-use crate::ledger::{Column, Ledger, LedgerError, loan_key};
+use crate::ledger::{Column, Ledger, Result, loan_key};
 use crate::local::{Actor, LoanSettings};
 use crate::replica::step::interface::{FinishedList, ListPart};
 use crate::replica::step::work::Work;
@@ -48,7 +48,7 @@ impl ListPart {
         reported: impl Iterator<Item = &'a String>,
         settings: &LoanSettings,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for number in reported.chain(&self.invalid) {
             let mut belongs_here = false;
             update_row(number, work, |row| {
@@ -83,11 +83,7 @@ impl ListPart {
 
 /// Changes a stored loan's membership. A list that has the loan again ends its absence, but only a report
 /// revives a loan that has ended.
-fn update_row(
-    number: &str,
-    work: &mut Work<'_>,
-    change: impl FnOnce(&mut LoanRow),
-) -> Result<(), LedgerError> {
+fn update_row(number: &str, work: &mut Work<'_>, change: impl FnOnce(&mut LoanRow)) -> Result<()> {
     let key = loan_key(number);
     let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)? else {
         return Ok(());
@@ -159,7 +155,7 @@ impl FinishedList {
     }
 
     /// Stores what a batch of absent loans says about their list.
-    pub(super) fn store(&self, author: &Actor, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(super) fn store(&self, author: &Actor, work: &mut Work<'_>) -> Result<()> {
         let ListEdition { name, as_of } = &self.edition;
         let mut list = LoanListRow::read(&work.draft, name)?;
         if *as_of < list.edition.as_of {
@@ -200,7 +196,7 @@ pub(crate) fn confirm_absences(
     edition: &ListEdition,
     author: &Actor,
     work: &mut Work<'_>,
-) -> Result<LoanListRow, LedgerError> {
+) -> Result<LoanListRow> {
     let mut list = LoanListRow::read(&work.draft, &edition.name)?;
     if list.confirmed_until >= Some(edition.as_of) {
         return Ok(list);
@@ -222,7 +218,7 @@ fn audit(
     count: u64,
     person: &Actor,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let text = format!("{count} absent from {name:?} as of {}", time(*as_of));
     work.append_audit(person, act, None, text.into()).map(drop)
 }
@@ -265,13 +261,13 @@ impl ListScan {
     /// Begins a scan.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn new(
         ledger: &dyn Ledger,
         edition: ListEdition,
         kept_since: Time,
         unreported: BTreeSet<SubjectTag>,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let markers = ledger.prefix(Column::Meta, &unmarked_prefix(&edition.name))?;
         let unmarked = markers
             .iter()
@@ -303,8 +299,8 @@ impl ListScan {
     /// Adds the stored row of a loan.
     ///
     /// # Errors
-    /// [`LedgerError::Corrupt`].
-    pub fn add(&mut self, value: &[u8]) -> Result<(), LedgerError> {
+    /// [`LedgerError::Corrupt`](crate::ledger::LedgerError::Corrupt).
+    pub fn add(&mut self, value: &[u8]) -> Result<()> {
         let ListedLoanRow {
             latest,
             list,

@@ -11,7 +11,7 @@ use interlock_rules::timeline::{FlagDispute, dispute_of};
 
 use super::merge::time;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
-use crate::ledger::{Feature, LedgerError};
+use crate::ledger::{Feature, Result};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::{EvidenceReader, History, KnownFlag, TagHistory};
 use crate::replica::publish::{denies_loan, own_case_number};
@@ -39,7 +39,7 @@ impl History<'_> {
         (number, row): (&str, &LoanRow),
         borrower: &[IdentifierTags],
         entry: Option<LostActivity>,
-    ) -> Result<LoanDisputes, LedgerError> {
+    ) -> Result<LoanDisputes> {
         let mut marker = self.upheld_entry(number)?;
         if marker.is_none() && entry.is_none() && !row.remembers_dispute() && !self.has_disputes() {
             return Ok(LoanDisputes::default());
@@ -164,7 +164,7 @@ impl History<'_> {
     }
 
     /// The case number of each of this member's statements that was ever disputed or conceded.
-    pub(super) fn disputed_numbers(&self) -> Result<BTreeSet<Option<String>>, LedgerError> {
+    pub(super) fn disputed_numbers(&self) -> Result<BTreeSet<Option<String>>> {
         let disputed: BTreeSet<_> = self.disputed().collect();
 
         self.own_statements()
@@ -269,11 +269,8 @@ impl EvidenceReader<'_> {
     /// the feeds. `None` if one of the numbers is unknown.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn disputed_cases(
-        self,
-        tags: &[SubjectTag],
-    ) -> Result<Option<BTreeSet<String>>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn disputed_cases(self, tags: &[SubjectTag]) -> Result<Option<BTreeSet<String>>> {
         let numbers = self.history(tags.iter().copied())?.disputed_numbers()?;
         Ok(numbers.into_iter().collect())
     }

@@ -126,7 +126,7 @@ use self::merge::upgrade;
 use self::plan::{Plan, PlannedLoan, plan};
 use self::repeats::RepeatFilter;
 use crate::ledger::rows::{LoanIdentifierRow, LoanRow};
-use crate::ledger::{Column, Feature, LedgerError, loan_key};
+use crate::ledger::{Column, Feature, Result, loan_key};
 use crate::local::{IdentifierTags, LocalSettings, Mode};
 use crate::replica::evidence::known::{EvidenceCache, EvidenceReader, History};
 use crate::replica::publish::{Publisher, drop_simulated_case, keep_known_case, reader};
@@ -159,15 +159,15 @@ impl StoredLoan {
 
 impl<'a> EvidenceReader<'a> {
     /// The evidence on all tags of a loan's borrower.
-    pub(crate) fn borrower_history(self, row: &LoanRow) -> Result<History<'a>, LedgerError> {
+    pub(crate) fn borrower_history(self, row: &LoanRow) -> Result<History<'a>> {
         self.history(row.all_tags())
     }
 
     /// The loan with this number, unless it was never reported or has expired.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn loan(self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn loan(self, number: &str) -> Result<Option<StoredLoan>> {
         let Some(mut row) = self.loan_row(number)? else {
             return Ok(None);
         };
@@ -202,8 +202,8 @@ impl<'a> EvidenceReader<'a> {
     /// When the loan's latest flag was observed, of those that count and that no cure has lowered.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn flagged_at(self, row: &LoanRow) -> Result<Option<Time>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn flagged_at(self, row: &LoanRow) -> Result<Option<Time>> {
         let history = self.borrower_history(row)?;
         let flags = history.own_flags(|it| it.has_case(Some(row.number())));
         let open = flags.iter().filter(|it| it.is_live() && !it.is_cured());
@@ -211,7 +211,7 @@ impl<'a> EvidenceReader<'a> {
     }
 
     /// Whether a report after `since` says that the loan has caught up, or was sold to a member.
-    pub(crate) fn have_arrears_ended(self, number: &str, since: Time) -> Result<bool, LedgerError> {
+    pub(crate) fn have_arrears_ended(self, number: &str, since: Time) -> Result<bool> {
         let Some(mut row) = self.loan_row(number)? else {
             return Ok(false);
         };
@@ -235,7 +235,7 @@ pub(crate) fn report_loans(
     feeds: &mut Feeds,
     settings: &LocalSettings,
     work: &mut Work<'_>,
-) -> Result<Result<LoansReported, PublishRefused>, LedgerError> {
+) -> Result<Result<LoansReported, PublishRefused>> {
     if let Some(refused) = feeds.trustee_refusal() {
         return Ok(Err(refused));
     }
@@ -320,7 +320,7 @@ pub(crate) fn report_loans(
 }
 
 /// Reads ahead the rows that planning, signing and deciding each read.
-fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn prefetch(batch: &LoanBatch, keys: &[Vec<u8>], work: &mut Work<'_>) -> Result<()> {
     let identifiers = batch.reports.iter().flat_map(|it| &it.borrower);
     let mut tags: Vec<_> = identifiers.flat_map(|it| it.all.iter().copied()).collect();
     // A borrower's evidence grows with their loans, so it must not be read once for each.
@@ -349,7 +349,7 @@ impl PlanExecutor<'_, '_> {
     fn sign_statements(
         &mut self,
         writes: &mut [PlannedLoan],
-    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+    ) -> Result<Result<(), PublishRefused>> {
         let mut drafts = Vec::new();
         let mut atomic = Vec::new();
         for write in &*writes {
@@ -395,10 +395,7 @@ impl PlanExecutor<'_, '_> {
     }
 
     /// Stores each loan's row, its audit entries and its simulated flag.
-    fn store_loans(
-        &mut self,
-        writes: &mut [PlannedLoan],
-    ) -> Result<Result<(), PublishRefused>, LedgerError> {
+    fn store_loans(&mut self, writes: &mut [PlannedLoan]) -> Result<Result<(), PublishRefused>> {
         let evidence = EvidenceCache::default();
         for write in writes {
             // The draft needs the row, which storing moves out of the write.
@@ -453,11 +450,7 @@ impl PlanExecutor<'_, '_> {
     }
 
     /// Moves the merged row out of a write and into the ledger.
-    fn store_merged(
-        &mut self,
-        write: &mut PlannedLoan,
-        evidence: &EvidenceCache,
-    ) -> Result<(), LedgerError> {
+    fn store_merged(&mut self, write: &mut PlannedLoan, evidence: &EvidenceCache) -> Result<()> {
         let PlannedLoan {
             reports,
             loan,

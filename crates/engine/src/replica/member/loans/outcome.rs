@@ -7,7 +7,7 @@ use interlock_types::loans::LoanStatus;
 use super::derive::Derived;
 use super::merge::{Merged, MergedLoan, time};
 use super::waiting::is_waiting_history;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::known::History;
 use crate::replica::step::interface::{LoanCaveat, LoanOutcome, LoanReport, LoanResult};
 
@@ -311,7 +311,7 @@ pub(super) fn has_statements(number: &str, history: &History<'_>) -> bool {
 pub(super) fn similar_cases(
     MergedLoan { number, row, .. }: &MergedLoan,
     history: &History<'_>,
-) -> Result<Vec<String>, LedgerError> {
+) -> Result<Vec<String>> {
     if row.payment().is_none_or(|it| it.status().is_in_arrears())
         || !history.own_flags(|it| it.has_case(Some(number))).is_empty()
     {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use interlock_record::{Span, Time};
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, Row, end_of_prefix};
+use crate::ledger::{Column, LOANS, Ledger as _, Result, Row, end_of_prefix};
 use crate::replica::step::work::{DefaultedLoan, Work};
 
 const INTERVAL: Span = Span::from_secs(3_600);
@@ -40,7 +40,7 @@ impl DefaultPass {
     }
 
     /// The next loans of the pass that have a default.
-    pub(super) fn next_page(&mut self, work: &Work<'_>) -> Result<Vec<LoanRow>, LedgerError> {
+    pub(super) fn next_page(&mut self, work: &Work<'_>) -> Result<Vec<LoanRow>> {
         let mut loans = Vec::new();
         for (key, value) in self.next_rows(work)? {
             let PackedLoanRow(loan) = PackedLoanRow::decode(&value)?;
@@ -52,7 +52,7 @@ impl DefaultPass {
         Ok(loans)
     }
 
-    fn next_rows(&mut self, work: &Work<'_>) -> Result<Vec<Row>, LedgerError> {
+    fn next_rows(&mut self, work: &Work<'_>) -> Result<Vec<Row>> {
         if let Some(from) = self.scan_from.take() {
             let end = end_of_prefix(LOANS);
             let mut rows = work

@@ -16,7 +16,7 @@ use super::easing::FlagTrend;
 use super::limits::is_flag;
 use super::merge::{MergedLoan, time};
 use crate::ledger::rows::{ImportRow, LoanRow, ReturnedRow};
-use crate::ledger::{Feature, Ledger, LedgerError, MetaKey, row};
+use crate::ledger::{Feature, Ledger, MetaKey, Result, row};
 use crate::replica::evidence::index::subject_of;
 use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::replication::accept::Feeds;
@@ -44,7 +44,7 @@ pub(super) struct ResentReports {
 }
 
 impl LossRecovery {
-    pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(feeds: &Feeds, ledger: &dyn Ledger) -> Result<Self> {
         let loss = row::<LossRow>(ledger, MetaKey::Loss.bytes())?;
         let Some(loss) = loss.filter(|it| !it.is_store_intact) else {
             return Ok(Self::default());
@@ -208,7 +208,7 @@ impl MergedLoan {
     /// For an undo: treats the returned flags and activity that match the undone states as derived
     /// from them. Cures are left out. They have no `as_of` to match, and withdrawing a true one
     /// would restrict a borrower who has repaid.
-    pub(super) fn claim_returned(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
+    pub(super) fn claim_returned(&mut self, history: &History<'_>) -> Result<()> {
         let Some(returned) = row::<ReturnedRow>(history.reader.ledger, MetaKey::Returned.bytes())?
         else {
             return Ok(());
@@ -237,10 +237,7 @@ impl MergedLoan {
 impl EvidenceReader<'_> {
     /// The warning about a recall whose period ends before the last lost record. A flag that was
     /// signed after the period may have waited since then, and the node no longer knows.
-    pub(crate) fn late_flags_unknown(
-        self,
-        recall: &Recall,
-    ) -> Result<Option<LoanCaveat>, LedgerError> {
+    pub(crate) fn late_flags_unknown(self, recall: &Recall) -> Result<Option<LoanCaveat>> {
         if let Some((feed, returned)) = self.returned()?
             && let (Some(end), None | Some(Reason::Overdue)) = (recall.to, recall.reason)
             && Feature::Loans.is_used_by(self.ledger)?
@@ -256,7 +253,7 @@ impl EvidenceReader<'_> {
     pub(crate) fn returned_statements_left(
         self,
         import: &ImportRow,
-    ) -> Result<[Option<LoanCaveat>; 2], LedgerError> {
+    ) -> Result<[Option<LoanCaveat>; 2]> {
         let Some(((feed, returned), as_of)) = self.returned()?.zip(import.file.as_of.map(time))
         else {
             return Ok([None; 2]);
@@ -304,13 +301,13 @@ impl EvidenceReader<'_> {
     }
 
     /// The records that peers have returned, if their feed is known.
-    fn returned(self) -> Result<Option<(FeedId, ReturnedRow)>, LedgerError> {
+    fn returned(self) -> Result<Option<(FeedId, ReturnedRow)>> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
         Ok(returned.and_then(|it| Some((FeedId::new(self.member, it.feed?), it))))
     }
 
     /// Whether a statement is a repayment or a sale that ends the latest flag of a loan.
-    fn clears_arrears(self, id: StatementId, statement: &Statement) -> Result<bool, LedgerError> {
+    fn clears_arrears(self, id: StatementId, statement: &Statement) -> Result<bool> {
         let tag = match statement {
             Statement::Cure(it) if it.kind == CureKind::Repaid => Some(it.subject),
             Statement::Withdraw(it)

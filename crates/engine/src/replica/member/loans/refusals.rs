@@ -1,6 +1,6 @@
 //! Ends the warning about a refused loan in the step that accepts its next report.
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::RefusalsRow;
 use crate::local::LoanSettings;
 use crate::replica::step::interface::{LoanBatch, LoanOutcome, LoanResult};
@@ -12,7 +12,7 @@ pub(super) fn clear(
     outcomes: &mut [LoanOutcome],
     settings: &LoanSettings,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let Some(mut refusals) = work.draft.row::<RefusalsRow>(RefusalsRow::KEY)? else {
         return Ok(());
     };

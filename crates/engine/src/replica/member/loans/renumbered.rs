@@ -9,7 +9,7 @@ use interlock_types::loans::{LoanState, LoanStatus};
 
 use super::lost::{LoanDisputes, is_arrears};
 use super::standing::standing;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::History;
@@ -30,7 +30,7 @@ impl History<'_> {
         borrower: &[IdentifierTags],
         entry: Option<LostActivity>,
         batch: &[LoanReport],
-    ) -> Result<LoanDisputes, LedgerError> {
+    ) -> Result<LoanDisputes> {
         let mut disputes = self.disputes_of_number((number, row), borrower, entry)?;
         if !self.has_disputes() {
             return Ok(disputes);
@@ -77,7 +77,7 @@ impl History<'_> {
         &self,
         (number, former): (&str, &LoanRow),
         block: LostDispute,
-    ) -> Result<Vec<StatementId>, LedgerError> {
+    ) -> Result<Vec<StatementId>> {
         let mut flags = Vec::new();
         for flag in self.own_flags(|it| is_arrears(it) && it.is_live() && !it.is_of_loan(number)) {
             let Some(other) = own_case_number(self.reader.ledger, flag.placed.id)? else {

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 use interlock_record::Span;
 
 use crate::ledger::rows::{CopyKey, LoanRow, OutboxRow, PackedLoanRow};
-use crate::ledger::{Column, Ledger as _, LedgerError};
+use crate::ledger::{Column, Ledger as _, Result};
 use crate::replica::member::outbox::deferred::is_replaying;
 use crate::replica::step::interface::CountedLoan;
 use crate::replica::step::work::Work;
@@ -24,7 +24,7 @@ pub(super) struct RepeatFilter {
 
 impl RepeatFilter {
     /// `None` if every report must be sent. `interval` is `renew_every`.
-    pub(super) fn read(interval: Span, work: &Work<'_>) -> Result<Option<Self>, LedgerError> {
+    pub(super) fn read(interval: Span, work: &Work<'_>) -> Result<Option<Self>> {
         // A counter with schema 1 returns no copies of its entries. If it loses data, only the
         // next reports repair that, so none may be skipped.
         let has_copies = work.uses_counter
@@ -66,7 +66,7 @@ impl RepeatFilter {
 }
 
 /// Makes sure that a loan's next report is sent.
-pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(super) fn forget_sent(key: Vec<u8>, work: &mut Work<'_>) -> Result<()> {
     if let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
         && let Some(counted) = &mut row.counted
     {

@@ -15,7 +15,7 @@ use interlock_types::loans::LoanStatus;
 
 use super::lost::LoanDisputes;
 use super::merge::time;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{LoanRow, LostActivity, LostDispute};
 use crate::replica::evidence::known::EvidenceReader;
 
@@ -63,12 +63,12 @@ impl EvidenceReader<'_> {
     /// The standing of a stored loan. `entry` is the dispute that its entry at the counter has lost.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn loan_standing(
         self,
         (number, row): (&str, &LoanRow),
         entry: Option<LostActivity>,
-    ) -> Result<LoanStanding, LedgerError> {
+    ) -> Result<LoanStanding> {
         let history = self.borrower_history(row)?;
         let disputes = history.loan_disputes((number, row), &row.borrower(), entry, &[])?;
         Ok(standing(row, &disputes, self.policy()))

@@ -11,7 +11,7 @@ use interlock_rules::timeline::{ActivityDispute, dispute_of};
 
 use super::counter::reassess;
 use crate::ledger::rows::{FeedActivityRef, LoanRow, MovedActivity, PackedLoanRow, QueuedWrite};
-use crate::ledger::{LedgerError, loan_key};
+use crate::ledger::{Result, loan_key};
 use crate::local::{IdentifierTags, Profile};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::outbox::enqueue;
@@ -58,11 +58,8 @@ impl EvidenceReader<'_> {
     /// The applications and loans in one of this member's records, each with its index.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn activities_in(
-        self,
-        record: &VerifiedRecord,
-    ) -> Result<Vec<(u32, FeedActivityRef)>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn activities_in(self, record: &VerifiedRecord) -> Result<Vec<(u32, FeedActivityRef)>> {
         let numbered = numbered_activities(self.ledger, record)?.into_iter();
         let numbers: BTreeMap<_, _> = numbered.map(|(it, number)| (it.case_ref, number)).collect();
         let mut found = Vec::new();
@@ -82,8 +79,8 @@ impl EvidenceReader<'_> {
     /// Whether an activity is open and was signed with a case number that a restore has lost.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn has_lost_number(self, named: &FeedActivityRef) -> Result<bool, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn has_lost_number(self, named: &FeedActivityRef) -> Result<bool> {
         let (None, Some(tag)) = (&named.number, SubjectTag::from_slice(&named.subject)) else {
             return Ok(false);
         };
@@ -99,11 +96,8 @@ impl EvidenceReader<'_> {
     /// case replaces it, or its number is lost.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn feed_activity(
-        self,
-        named: &FeedActivityRef,
-    ) -> Result<Option<FeedActivity>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn feed_activity(self, named: &FeedActivityRef) -> Result<Option<FeedActivity>> {
         let Some(id) = StatementId::from_slice(&named.id) else {
             return Ok(None);
         };
@@ -211,7 +205,7 @@ pub(crate) fn move_activity(
     moved: Vec<MovedActivity>,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for MovedActivity { named, update } in moved {
         let Some(state) = reader(feeds, work).feed_activity(&named)? else {
             continue;
@@ -250,7 +244,7 @@ pub(super) fn follow_activity(
     since: Time,
     feeds: &Feeds,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let reader = reader(feeds, work);
     let number = own_case_number(reader.ledger, id)?;
     let named = FeedActivityRef {
@@ -282,7 +276,7 @@ pub(super) fn follow_activity(
 
 /// Notes a close in the row with this key. The counter lets a correction reverse a close only if
 /// the row shows that this node knows of it.
-fn note_close(loan: Option<Vec<u8>>, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn note_close(loan: Option<Vec<u8>>, work: &mut Work<'_>) -> Result<()> {
     if let Some(key) = loan
         && let Some(PackedLoanRow(mut row)) = work.draft.row::<PackedLoanRow>(&key)?
         && let Some(counted) = &mut row.counted

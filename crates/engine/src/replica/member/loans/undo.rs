@@ -6,7 +6,7 @@ use interlock_types::loans::LoanState;
 
 use super::derive::{Derivation, Derived};
 use super::merge::MergedLoan;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{DatedState, LoanRow};
 use crate::replica::evidence::known::{History, KnownFlag};
 use crate::replica::publish::import_claims::UndoScope;
@@ -20,7 +20,7 @@ pub(super) fn respect_claims(
     history: &History<'_>,
     scope: &mut UndoScope<'_>,
     derived: &mut Derived,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     if loan.row.grant.is_some() || loan.stored.grant.is_none() {
         return Ok(());
     }

@@ -10,7 +10,7 @@ use super::derive::Derived;
 use super::easing::FlagTrend;
 use super::merge::{MergedLoan, time};
 use crate::ledger::rows::{DatedState, LoanRow, StoredRow as _, WaitingFlag};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::ledger::{Column, LOANS, Ledger as _, Result, end_of_prefix};
 use crate::replica::evidence::known::{DelayedReport, EvidenceReader, History};
 use crate::replica::publish::reader;
 use crate::replica::replication::accept::Feeds;
@@ -66,7 +66,7 @@ impl WaitingQueue {
         self,
         from: &[u8],
         work: &mut Work<'_>,
-    ) -> Result<(Vec<LoanReport>, Option<Vec<u8>>), LedgerError> {
+    ) -> Result<(Vec<LoanReport>, Option<Vec<u8>>)> {
         let prefix = self.key(&[]);
         let mut loans = Vec::new();
         let mut entries = work.draft.range(
@@ -148,7 +148,7 @@ fn hour_key(at: Time) -> Vec<u8> {
 impl EvidenceReader<'_> {
     /// Whether flags began to wait during a recall's period, to the hour. The recall may then
     /// cancel them without changing any evidence.
-    pub(crate) fn has_waited_during(self, recall: &Recall) -> Result<bool, LedgerError> {
+    pub(crate) fn has_waited_during(self, recall: &Recall) -> Result<bool> {
         if recall.reason.is_some_and(|it| it != Reason::Overdue) {
             return Ok(false);
         }
@@ -193,11 +193,7 @@ impl MergedLoan {
 
     /// Remembers which flags were withdrawn for a milder one that now waits, so that a recall can
     /// restore them. Call it after the withdrawals are signed.
-    pub(super) fn note_eased_flags(
-        &self,
-        feeds: &Feeds,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn note_eased_flags(&self, feeds: &Feeds, work: &mut Work<'_>) -> Result<()> {
         let Some(DatedState {
             state,
             waiting: Some(waiting),
@@ -300,7 +296,7 @@ impl MergedLoan {
 
     /// Treats a waiting flag as signed and ended if the lender has since recalled it, erased the flag that it
     /// follows, or withdrawn the flag that it would replace.
-    pub(super) fn cancel_waiting(&mut self, history: &History<'_>) -> Result<(), LedgerError> {
+    pub(super) fn cancel_waiting(&mut self, history: &History<'_>) -> Result<()> {
         let waiting = || {
             self.row
                 .history
@@ -344,11 +340,7 @@ impl MergedLoan {
 
     /// Whether the flag that a waiting one follows was erased, or another call has since withdrawn
     /// it.
-    fn has_lost_predecessor(
-        &self,
-        flag: WaitingFlag,
-        history: &History<'_>,
-    ) -> Result<bool, LedgerError> {
+    fn has_lost_predecessor(&self, flag: WaitingFlag, history: &History<'_>) -> Result<bool> {
         let Some(prefix) = flag.follows else {
             return Ok(false);
         };

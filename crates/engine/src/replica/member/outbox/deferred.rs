@@ -11,7 +11,7 @@ use crate::ledger::rows::{
     CounterWrite, CounterWriteItem, ImportRow, LoanRow, OutboxRow, QueuedItem, QueuedUpdate,
     QueuedWrite, loss_awaiting_replay,
 };
-use crate::ledger::{Column, Ledger, LedgerError, Row, loan_key, row};
+use crate::ledger::{Column, Ledger, Result, Row, loan_key, row};
 use crate::replica::step::work::Work;
 
 /// How many items one step releases.
@@ -31,16 +31,16 @@ fn index_key(entry: &[u8], item_key: &[u8]) -> Vec<u8> {
 /// Whether a loss is unacknowledged, or some of its deferred items are not yet in the outbox.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn is_replaying(ledger: &dyn Ledger) -> Result<bool> {
     Ok(ledger.get(Column::Meta, ITEMS)?.is_some() || loss_awaiting_replay(ledger)?.is_some())
 }
 
 /// An entry's deferred updates and barriers, the oldest first. An unreadable one is reported on its release.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<QueuedItem>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<QueuedItem>> {
     let mut updates = Vec::new();
     for (_, key) in ledger.prefix(Column::Meta, &index_key(entry, ITEMS))? {
         updates.extend(QueuedItem::read(ledger, &key)?);
@@ -51,11 +51,8 @@ pub fn deferred_updates(ledger: &dyn Ledger, entry: &[u8]) -> Result<Vec<QueuedI
 /// A page of the deferred items. `from` is empty at first, and `None` after the last page.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn deferred_items(
-    ledger: &dyn Ledger,
-    from: &mut Option<Vec<u8>>,
-) -> Result<Vec<QueuedItem>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn deferred_items(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<QueuedItem>> {
     Ok(next_page(ledger, from)?
         .iter()
         .filter_map(|(_, value)| QueuedItem::decode(value))
@@ -63,7 +60,7 @@ pub fn deferred_items(
 }
 
 /// Reads a page of items, and sets `from` to the key of the next one.
-fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>, LedgerError> {
+fn next_page(ledger: &dyn Ledger, from: &mut Option<Vec<u8>>) -> Result<Vec<Row>> {
     let Some(first) = from.take() else {
         return Ok(Vec::new());
     };
@@ -88,10 +85,7 @@ pub(super) fn store(number: u64, write: QueuedWrite, work: &mut Work<'_>) {
     work.draft.put(key, &write.into_row(queued_at));
 }
 
-fn remove_all(
-    keys: impl Iterator<Item = Vec<u8>>,
-    work: &mut Work<'_>,
-) -> Result<Vec<QueuedItem>, LedgerError> {
+fn remove_all(keys: impl Iterator<Item = Vec<u8>>, work: &mut Work<'_>) -> Result<Vec<QueuedItem>> {
     let mut items = Vec::new();
     for key in keys {
         let Some(item) = take(&key, work)? else {
@@ -112,7 +106,7 @@ pub(crate) fn defer(
     write: &CounterWrite,
     change: &CounterWriteItem,
     work: &mut Work<'_>,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     if (change.cancels_deferred || change.releases_deferred) && is_replaying(&work.draft)? {
         let rows = work
             .draft
@@ -183,7 +177,7 @@ pub(crate) fn defer(
 
 /// During a replay, defers a repeat of an undo. It then follows the deferred recordings, which may
 /// take over the entries of lost imports.
-pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<()> {
     if is_replaying(&work.draft)? {
         append(
             QueuedWrite::Undo {
@@ -197,7 +191,7 @@ pub(crate) fn defer_undo(import: u64, work: &mut Work<'_>) -> Result<(), LedgerE
 }
 
 /// Defers a write. A placeholder in the outbox gives it its number.
-fn append(write: QueuedWrite, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn append(write: QueuedWrite, work: &mut Work<'_>) -> Result<()> {
     enqueue(QueuedWrite::Placeholder, work)?;
     store(OutboxRow::read(&work.draft)?.last, write, work);
     Ok(())
@@ -223,11 +217,7 @@ impl Default for DeferredItems {
 
 impl DeferredItems {
     /// Moves one page of items, unless the loss is still unacknowledged.
-    pub(crate) fn step(
-        &mut self,
-        loss: Option<LossRow>,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn step(&mut self, loss: Option<LossRow>, work: &mut Work<'_>) -> Result<()> {
         if loss.is_some_and(|it| it.degrades) {
             *self = Self::default();
         } else if self.from.is_some() {
@@ -256,10 +246,7 @@ impl DeferredItems {
 }
 
 /// Moves these items to the outbox, and returns those that an undo covers.
-fn release_all(
-    items: Vec<QueuedItem>,
-    work: &mut Work<'_>,
-) -> Result<Vec<QueuedWrite>, LedgerError> {
+fn release_all(items: Vec<QueuedItem>, work: &mut Work<'_>) -> Result<Vec<QueuedWrite>> {
     let has_imports = items.iter().any(|it| it.write.import().is_some());
     let imports = if has_imports {
         ImportRow::list(&work.draft, u64::MAX, usize::MAX)?
@@ -284,12 +271,12 @@ impl QueuedItem {
     /// The write that this deferred item becomes in the outbox, unless a later report has overruled it.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn released(
         mut self,
         imports: &[ImportRow],
         ledger: &dyn Ledger,
-    ) -> Result<Option<QueuedWrite>, LedgerError> {
+    ) -> Result<Option<QueuedWrite>> {
         match &mut self.write {
             QueuedWrite::Update(update) => {
                 if let Some(key) = update.loan.take()

@@ -2,7 +2,7 @@
 
 use interlock_record::{Span, Time};
 
-use crate::ledger::{Column, Ledger, LedgerError};
+use crate::ledger::{Column, Ledger, Result};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
@@ -14,12 +14,12 @@ const KEPT: Span = Span::from_days(30);
 /// How many items have been set aside in the last 30 days.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn unreadable_writes(ledger: &dyn Ledger) -> Result<usize, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn unreadable_writes(ledger: &dyn Ledger) -> Result<usize> {
     Ok(ledger.prefix(Column::Meta, PREFIX)?.len())
 }
 
-pub(crate) fn set_aside(key: &[u8], work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn set_aside(key: &[u8], work: &mut Work<'_>) -> Result<()> {
     if let Some(bytes) = work.draft.get(Column::Meta, key)? {
         work.draft
             .put_bytes(Column::Meta, key_at(work.now, key), bytes);
@@ -29,7 +29,7 @@ pub(crate) fn set_aside(key: &[u8], work: &mut Work<'_>) -> Result<(), LedgerErr
     Ok(())
 }
 
-pub(crate) fn expire(work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn expire(work: &mut Work<'_>) -> Result<()> {
     let end = key_at(work.now.minus(KEPT), &[]);
     for (key, _) in work.draft.range(Column::Meta, PREFIX, &end, usize::MAX)? {
         purge(Column::Meta, &key, work);

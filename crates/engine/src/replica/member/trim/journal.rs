@@ -4,7 +4,7 @@ use interlock_record::{Span, Time};
 
 use super::MAX_TRIMMED_PER_STEP;
 use crate::ledger::rows::{JournalFloorRow, JournalRow, StoredRow as _};
-use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, number_key, number_of_key};
+use crate::ledger::{Column, Ledger as _, MetaKey, Result, number_key, number_of_key};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
@@ -33,7 +33,7 @@ struct Run {
 
 impl JournalTrim {
     /// Continues a run, or starts one that is due; returns whether it did.
-    pub(super) fn step(&mut self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
+    pub(super) fn step(&mut self, keep: Span, work: &mut Work<'_>) -> Result<bool> {
         let horizon = work.horizon();
         if self.run.is_none() {
             if self
@@ -93,7 +93,7 @@ impl JournalTrim {
 
 impl Run {
     /// Looks for further entries that were written before `cutoff`.
-    fn scan(&mut self, cutoff: Time, work: &Work<'_>) -> Result<(), LedgerError> {
+    fn scan(&mut self, cutoff: Time, work: &Work<'_>) -> Result<()> {
         let rows = rows_between(self.scanned, work.counters.journal, work)?;
         self.is_scanned = rows.len() < MAX_TRIMMED_PER_STEP;
         for (number, row) in rows {
@@ -111,11 +111,7 @@ impl Run {
 }
 
 /// The first rows after the entry `after`, up to the entry `last`.
-fn rows_between(
-    after: u64,
-    last: u64,
-    work: &Work<'_>,
-) -> Result<Vec<(u64, JournalRow)>, LedgerError> {
+fn rows_between(after: u64, last: u64, work: &Work<'_>) -> Result<Vec<(u64, JournalRow)>> {
     let from = number_key(after + 1);
     let to = number_key(last + 1);
     let rows = work

@@ -9,7 +9,7 @@ mod requests;
 mod subjects;
 mod sweep;
 
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::RetentionSettings;
 use crate::replica::publish::Publisher;
 use crate::replica::replication::accept::Feeds;
@@ -35,7 +35,7 @@ impl Trimmer {
         settings: RetentionSettings,
         (feeds, publisher): (&Feeds, &Publisher),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.is_busy = false;
         if let Some(keep) = settings.journal {
             self.is_busy = self.journal.step(keep, work)?
@@ -54,6 +54,6 @@ impl Trimmer {
 pub(crate) fn remove_leftovers(
     (feeds, publisher): (&Feeds, &Publisher),
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     Leftovers { feeds, publisher }.after_erasure(work)
 }

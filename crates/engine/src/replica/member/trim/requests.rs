@@ -5,7 +5,7 @@ use interlock_record::Span;
 use super::MAX_TRIMMED_PER_STEP;
 use super::sweep::Sweep;
 use crate::ledger::rows::{ApprovalRow, PendingChangeRow, RequestRow, StoredRow as _};
-use crate::ledger::{Column, LedgerError, MetaKey};
+use crate::ledger::{Column, MetaKey, Result};
 use crate::replica::step::work::Work;
 
 const SWEEP: Sweep = Sweep {
@@ -17,7 +17,7 @@ const SWEEP: Sweep = Sweep {
 };
 
 /// Continues the sweep, or starts one that is due; returns whether it did.
-pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
+pub(super) fn sweep(keep: Span, work: &mut Work<'_>) -> Result<bool> {
     SWEEP.step(keep, work, |page, _, work| {
         let cutoff = work.horizon().minus(keep).micros();
         let latest = work.now.max(work.trusted.unwrap_or(work.now)).micros();
@@ -49,7 +49,7 @@ fn executed_by(row: &RequestRow) -> Option<i64> {
         .or((row.time != 0 && row.outcomes.is_empty()).then_some(row.time))
 }
 
-fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool, LedgerError> {
+fn awaits_approval(row: &RequestRow, work: &Work<'_>) -> Result<bool> {
     let Some(unapproved) = &row.unapproved else {
         return Ok(false);
     };

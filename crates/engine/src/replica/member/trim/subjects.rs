@@ -12,7 +12,7 @@ use interlock_rules::timeline::{EvaluationContext, FlagStatus, explain};
 
 use super::sweep::{Page, Sweep};
 use crate::ledger::rows::{LocalRow, StatementRow, StoredRow as _, SweepRow};
-use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, end_of_prefix, evidence_of};
+use crate::ledger::{Column, Ledger as _, MetaKey, Result, end_of_prefix, evidence_of};
 use crate::replica::decide::APPLICANT_FOR;
 use crate::replica::evidence::index::{TargetKind, target};
 use crate::replica::evidence::wrongful::keep_statements;
@@ -54,7 +54,7 @@ pub(super) struct Leftovers<'a> {
 
 impl Leftovers<'_> {
     /// Removes what belonged to the statements that this step has destroyed.
-    pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(super) fn after_erasure(&self, work: &mut Work<'_>) -> Result<()> {
         let erased = std::mem::take(&mut work.erased);
         for ErasedStatement { subject, salt } in &erased {
             if !work.local(*subject)?.cases.is_empty() {
@@ -75,18 +75,13 @@ impl Leftovers<'_> {
     }
 
     /// Continues the sweep, or starts one that is due; returns whether it did.
-    pub(super) fn sweep(&self, keep: Span, work: &mut Work<'_>) -> Result<bool, LedgerError> {
+    pub(super) fn sweep(&self, keep: Span, work: &mut Work<'_>) -> Result<bool> {
         SWEEP.step(keep, work, |page, progress, work| {
             self.sweep_page(page, progress, work)
         })
     }
 
-    fn sweep_page(
-        &self,
-        page: &Page,
-        progress: &mut SweepRow,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn sweep_page(&self, page: &Page, progress: &mut SweepRow, work: &mut Work<'_>) -> Result<()> {
         if page.is_first {
             progress.oldest_action =
                 std::mem::replace(&mut progress.oldest_action_so_far, work.next_audit()?);
@@ -131,7 +126,7 @@ impl Leftovers<'_> {
         subject: SubjectTag,
         local: &LocalRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let has_none =
             local.cases.is_empty() && local.notices.is_empty() && local.case_links.is_empty();
         if has_none || self.expects_own_statements(work)? {
@@ -175,7 +170,7 @@ impl Leftovers<'_> {
 
     /// Whether case numbers may be stored for statements that are not in the evidence yet: a record
     /// waits for its signature, or a restored node is still fetching its own from other members.
-    fn expects_own_statements(&self, work: &Work<'_>) -> Result<bool, LedgerError> {
+    fn expects_own_statements(&self, work: &Work<'_>) -> Result<bool> {
         let member = self.feeds.own.member.padded();
         let has_peers = self.feeds.charters.member_ids().len() > 1;
         Ok(self.publisher.has_pending_record()
@@ -193,7 +188,7 @@ impl Leftovers<'_> {
         local: &LocalRow,
         progress: &mut SweepRow,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for act in local.exemption.iter().chain(&local.overriding) {
             progress.oldest_action_so_far = progress.oldest_action_so_far.min(act.audit);
         }
@@ -227,7 +222,7 @@ impl Leftovers<'_> {
     }
 
     /// Whether there are simulated flags, and all ended so long ago that real ones would be erased.
-    fn is_simulation_over(&self, local: &LocalRow, horizon: Time) -> Result<bool, LedgerError> {
+    fn is_simulation_over(&self, local: &LocalRow, horizon: Time) -> Result<bool> {
         let flags = local.simulated_flags.iter();
         let flags = flags.map(|bytes| StatementRow::from_bytes(Column::Local, bytes)?.placed());
         let flags = flags.collect::<Result<Vec<_>, _>>()?;
@@ -249,7 +244,7 @@ impl Leftovers<'_> {
 
 /// Removes from a subject's evidence the statements that cannot be erased, and that only refer to
 /// destroyed ones. They count nowhere, and a ledger that is rebuilt from the log lacks them too.
-fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<()> {
     let statements = statements_on(subject, work)?;
     let mut is_changed = false;
     for PositionedStatement {
@@ -283,10 +278,7 @@ fn remove_orphans(subject: SubjectTag, work: &mut Work<'_>) -> Result<(), Ledger
 }
 
 /// All stored statements on a subject, including those that do not count.
-fn statements_on(
-    subject: SubjectTag,
-    work: &Work<'_>,
-) -> Result<Vec<PositionedStatement>, LedgerError> {
+fn statements_on(subject: SubjectTag, work: &Work<'_>) -> Result<Vec<PositionedStatement>> {
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
     known.statements.iter().map(StatementRow::placed).collect()
 }
@@ -296,7 +288,7 @@ fn edit_local(
     subject: SubjectTag,
     work: &mut Work<'_>,
     edit: impl FnOnce(&mut LocalRow),
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let Some(before) = work.draft.row::<LocalRow>(&subject.0)? else {
         return Ok(());
     };

@@ -6,7 +6,7 @@
 use interlock_record::Span;
 
 use crate::ledger::rows::SweepRow;
-use crate::ledger::{Column, Ledger as _, LedgerError, MetaKey, Row};
+use crate::ledger::{Column, Ledger as _, MetaKey, Result, Row};
 use crate::replica::replication::erasure::purge;
 use crate::replica::step::work::Work;
 
@@ -40,8 +40,8 @@ impl Sweep {
         &self,
         keep: Span,
         work: &mut Work<'_>,
-        visit: impl FnOnce(&Page, &mut SweepRow, &mut Work<'_>) -> Result<(), LedgerError>,
-    ) -> Result<bool, LedgerError> {
+        visit: impl FnOnce(&Page, &mut SweepRow, &mut Work<'_>) -> Result<()>,
+    ) -> Result<bool> {
         let key = self.key.bytes().to_vec();
         let horizon = work.horizon();
         let stored = work.draft.row::<SweepRow>(&key)?;

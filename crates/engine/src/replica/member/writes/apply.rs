@@ -3,7 +3,7 @@
 use super::pending::answered_by;
 use super::waiting::WaitingPass;
 use super::{Outcome, WriteExecutor};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::local::{ActionError, Actor};
 use crate::replica::member::acts::{self, ApprovalExpiry};
 use crate::replica::member::customers::change_customers;
@@ -110,7 +110,7 @@ impl WriteExecutor<'_, '_> {
         drafts: Vec<SaltedDraft>,
         author: Option<&Actor>,
         key: Option<IdempotencyKey>,
-    ) -> Result<PublishRequest, LedgerError> {
+    ) -> Result<PublishRequest> {
         list_conceded_loans(&drafts, self.work)?;
 
         let number = self.publisher.next_number();
@@ -133,7 +133,7 @@ impl WriteExecutor<'_, '_> {
     pub(super) fn publish(
         &mut self,
         mut requests: Vec<PublishRequest>,
-    ) -> Result<Vec<Result<WriteOutcome, ActionError>>, LedgerError> {
+    ) -> Result<Vec<Result<WriteOutcome, ActionError>>> {
         let Self {
             feeds,
             decisions,

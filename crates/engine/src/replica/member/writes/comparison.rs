@@ -7,7 +7,7 @@ use interlock_rules::policy::Schedule;
 use interlock_types::effects::MeasureChangeRow;
 
 use crate::ledger::rows::{DecisionRow, LocalRow, ScopeRow};
-use crate::ledger::{Column, Draft, LedgerError};
+use crate::ledger::{Column, Draft, LedgerError, Result};
 use crate::local::{ApplyInputs, IdentifierTags, LEAST_GUARDED, LocalSettings, Mode, Profile};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::step::interface::EffectWarning;
@@ -42,7 +42,7 @@ impl TrialComparison<'_> {
         borrowers: &[Vec<IdentifierTags>],
         counts_accounts: bool,
         warnings: &mut Vec<EffectWarning>,
-    ) -> Result<Moves, LedgerError> {
+    ) -> Result<Moves> {
         let subjects: Vec<_> = self.subjects.iter().copied().collect();
         self.before.prefetch(Column::Decisions, &subjects)?;
         self.before.prefetch(Column::Local, &subjects)?;
@@ -114,7 +114,7 @@ impl TrialComparison<'_> {
         identifiers: &[IdentifierTags],
         customer: Option<&str>,
         seen: &mut BTreeSet<SubjectTag>,
-    ) -> Result<[Profile; 2], LedgerError> {
+    ) -> Result<[Profile; 2]> {
         let epoch = self.after.charters.at(self.after.now).pepper_epoch;
         let before = Profile::read(&self.before, identifiers, customer, epoch)?;
         let after = Profile::read(self.after.ledger, identifiers, customer, epoch)?;
@@ -124,10 +124,7 @@ impl TrialComparison<'_> {
 
     /// The consortium's measure reaches every lender, so its change is preferred to that of the applied
     /// measure, unless only the latter is severe.
-    fn compare(
-        &self,
-        [before, after]: &[Profile; 2],
-    ) -> Result<Option<MeasureChangeRow>, LedgerError> {
+    fn compare(&self, [before, after]: &[Profile; 2]) -> Result<Option<MeasureChangeRow>> {
         let announced = |row: Option<&DecisionRow>| {
             let scope = row.and_then(|it| it.consortium.as_ref());
             scope.map_or(Measure::None, |it| it.announced(self.after.now))

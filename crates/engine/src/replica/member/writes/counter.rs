@@ -8,7 +8,7 @@ use prost::Message as _;
 
 use super::{Outcome, WriteExecutor};
 use crate::ledger::rows::{CopyKey, CounterWrite, CounterWriteItem, QueuedUpdate, QueuedWrite};
-use crate::ledger::{Column, LedgerError, loan_key};
+use crate::ledger::{Column, Result, loan_key};
 use crate::local::Actor;
 use crate::replica::member::loans::{bar_loan, keep_upheld, note_entry_erasure};
 use crate::replica::member::outbox::deferred::defer;
@@ -76,11 +76,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Puts an item's update into the outbox and notes it in its loan's row, unless it is deferred.
-    fn queue_counter_item(
-        &mut self,
-        write: &CounterWrite,
-        item: &CounterWriteItem,
-    ) -> Result<(), LedgerError> {
+    fn queue_counter_item(&mut self, write: &CounterWrite, item: &CounterWriteItem) -> Result<()> {
         if defer(write, item, self.work)? {
             return Ok(());
         }
@@ -126,11 +122,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Removes the checks of a deleted application or loan, and keeps an erased entry from being sent again.
-    fn note_deletion(
-        &mut self,
-        write: &CounterWrite,
-        item: &CounterWriteItem,
-    ) -> Result<(), LedgerError> {
+    fn note_deletion(&mut self, write: &CounterWrite, item: &CounterWriteItem) -> Result<()> {
         let tag = SubjectTag::from_slice(&item.subject);
         let now = self.work.now.micros();
         if let Some(case_ref) = item.deleted_application.as_deref()
@@ -169,11 +161,7 @@ impl WriteExecutor<'_, '_> {
 
     /// Notes a close or an upheld dispute for the loan's later reports, because the feed shows
     /// neither.
-    fn note_in_loan(
-        &mut self,
-        write: &CounterWrite,
-        item: &CounterWriteItem,
-    ) -> Result<(), LedgerError> {
+    fn note_in_loan(&mut self, write: &CounterWrite, item: &CounterWriteItem) -> Result<()> {
         if item.is_repeat {
             return Ok(());
         }

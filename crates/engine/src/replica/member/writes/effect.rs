@@ -4,7 +4,7 @@ use interlock_record::Statement;
 use interlock_types::effects::EffectRow;
 
 use super::comparison::TrialComparison;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{ApprovalRow, ImportRow, ImportState};
 use crate::local::IdentifierTags;
 use crate::replica::evidence::known::EvidenceReader;
@@ -38,7 +38,7 @@ pub(crate) struct EffectNotes {
 }
 
 impl EffectNotes {
-    pub(super) fn note_write(&mut self, write: &Write, work: &Work<'_>) -> Result<(), LedgerError> {
+    pub(super) fn note_write(&mut self, write: &Write, work: &Work<'_>) -> Result<()> {
         match write {
             Write::Statements { drafts, .. } => {
                 self.statements = Some(drafts.len());
@@ -93,7 +93,7 @@ impl EffectNotes {
         &mut self,
         write: &Write,
         reader: EvidenceReader<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let withdrawals = match write {
             Write::Statements { drafts, .. } if drafts.len() == 1 => {
                 reader.disowned_by_answer(&drafts[0].statement)?
@@ -167,7 +167,7 @@ impl EffectNotes {
         mut self,
         mut comparison: TrialComparison<'_>,
         mut is_partial: bool,
-    ) -> Result<EffectSummary, LedgerError> {
+    ) -> Result<EffectSummary> {
         use WriteWarning::{NoCureRule, NothingMatched, StillFlagged};
         let after = comparison.after;
         let mut futile = 0;

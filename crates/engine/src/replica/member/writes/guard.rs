@@ -13,7 +13,7 @@ use interlock_types::effects::ImportKind;
 
 use super::WriteExecutor;
 use super::trial::TrialWrite;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{CustomerRow, ImportRow};
 use crate::local::{
     ActKind, ActTarget, IdentifierTags, LEAST_GUARDED, LocalSettings, ManualAction, Profile,
@@ -38,11 +38,7 @@ const RECALL_SEARCH: SearchLimits = SearchLimits {
 };
 
 impl WriteExecutor<'_, '_> {
-    pub(super) fn is_harmless(
-        &mut self,
-        write: &Write,
-        trial: &TrialWrite,
-    ) -> Result<bool, LedgerError> {
+    pub(super) fn is_harmless(&mut self, write: &Write, trial: &TrialWrite) -> Result<bool> {
         let own = self.decisions.own_policies(&self.feeds.charters);
         let now = self.work.now;
         let policies = self
@@ -126,7 +122,7 @@ struct Guard<'a> {
 }
 
 impl Guard<'_> {
-    fn allows_statement(&self, statement: &Statement) -> Result<bool, LedgerError> {
+    fn allows_statement(&self, statement: &Statement) -> Result<bool> {
         use WithdrawCause::{Error, ExpiredEarly, Other, SystemFault};
         Ok(match statement {
             Statement::Flag(flag) if self.settings.simulates(flag.reason) => true,
@@ -185,7 +181,7 @@ impl Guard<'_> {
     }
 
     /// Whether a statement ends a victim marker, which is what an impostor would ask a clerk for.
-    fn ends_protection(&self, statement: &Statement) -> Result<bool, LedgerError> {
+    fn ends_protection(&self, statement: &Statement) -> Result<bool> {
         const VICTIM: Reason = Reason::IdentityTheftVictim;
         Ok(match statement {
             Statement::Withdraw(Withdraw { statement: id, .. })
@@ -205,7 +201,7 @@ impl Guard<'_> {
     }
 
     /// Even without a statement, a report decides whom and whether the next one flags.
-    fn allows_report(&self, outcome: &LoanOutcome) -> Result<bool, LedgerError> {
+    fn allows_report(&self, outcome: &LoanOutcome) -> Result<bool> {
         let is_news = outcome.is_change || matches!(outcome.caveat, Some(LoanCaveat::OverQuota(_)));
         Ok(!(is_news && self.is_severe_reason(Reason::Overdue))
             && all(&outcome.statements, |it| self.allows_statement(it))?)
@@ -215,7 +211,7 @@ impl Guard<'_> {
         &self,
         customer: &CustomerDraft,
         kind: RegistrationKind,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let stored = self.work.customer(&customer.reference)?;
         let new = customer.row_after(stored.as_ref(), kind, self.settings);
         let identifiers = new.as_registered();
@@ -245,7 +241,7 @@ impl Guard<'_> {
         )
     }
 
-    fn allows_action(&self, target: &ActTarget, act: &ManualAction) -> Result<bool, LedgerError> {
+    fn allows_action(&self, target: &ActTarget, act: &ManualAction) -> Result<bool> {
         let person = self.profiles(&target.identifiers, target.customer.as_deref())?;
         let tags = person.iter().flat_map(|it| &it.tags);
         let is_refused = tags
@@ -268,7 +264,7 @@ impl Guard<'_> {
         &self,
         identifiers: &[IdentifierTags],
         customer: Option<&str>,
-    ) -> Result<[Profile; 2], LedgerError> {
+    ) -> Result<[Profile; 2]> {
         let EvidenceReader {
             ledger,
             charters,
@@ -282,7 +278,7 @@ impl Guard<'_> {
         ])
     }
 
-    fn is_unrestricted(&self, person: &[Profile]) -> Result<bool, LedgerError> {
+    fn is_unrestricted(&self, person: &[Profile]) -> Result<bool> {
         Ok(!acts::is_guarded(
             person.iter().flat_map(Profile::subjects).collect(),
             self.work,
@@ -305,11 +301,7 @@ impl Guard<'_> {
             .any(|it| it.ceiling >= LEAST_GUARDED)
     }
 
-    fn has_severe(
-        &self,
-        tag: SubjectTag,
-        filter: impl Fn(&KnownFlag<'_>) -> bool,
-    ) -> Result<bool, LedgerError> {
+    fn has_severe(&self, tag: SubjectTag, filter: impl Fn(&KnownFlag<'_>) -> bool) -> Result<bool> {
         Ok(self
             .reader
             .tag(tag)?
@@ -323,7 +315,7 @@ impl Guard<'_> {
         &self,
         id: StatementId,
         filter: impl Fn(&Flag, &KnownFlag<'_>) -> bool,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let target = target(self.reader.ledger, id)?.filter(|it| it.kind != TargetKind::Activity);
         let Some(tag) = target.and_then(|it| it.subject) else {
             return Ok(false);
@@ -340,13 +332,13 @@ impl Guard<'_> {
     }
 
     /// Whether a statement is a flag whose reason can support FREEZE or more.
-    fn has_severe_reason(&self, id: StatementId) -> Result<bool, LedgerError> {
+    fn has_severe_reason(&self, id: StatementId) -> Result<bool> {
         Ok(
             matches!(self.reader.statement(id)?, Some(Statement::Flag(flag)) if self.is_severe_reason(flag.reason)),
         )
     }
 
-    fn allows_recall(&self, recall: &Recall) -> Result<bool, LedgerError> {
+    fn allows_recall(&self, recall: &Recall) -> Result<bool> {
         if recall.reason.is_some_and(|it| !self.is_severe_reason(it)) {
             return Ok(true);
         }
@@ -393,10 +385,7 @@ fn keeps_identity(customer: &CustomerRow, other: &CustomerRow) -> bool {
 }
 
 /// [`Iterator::all`] for a test that reads the ledger.
-fn all<T>(
-    items: impl IntoIterator<Item = T>,
-    test: impl Fn(T) -> Result<bool, LedgerError>,
-) -> Result<bool, LedgerError> {
+fn all<T>(items: impl IntoIterator<Item = T>, test: impl Fn(T) -> Result<bool>) -> Result<bool> {
     items
         .into_iter()
         .map(test)

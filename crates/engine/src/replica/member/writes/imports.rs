@@ -7,7 +7,7 @@ use interlock_types::audit::AuditFacts;
 use interlock_types::effects::{EffectRow, ImportFile, ImportKind, MeasureChangeRow};
 
 use super::{Outcome, WriteExecutor};
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::{EffectLimit, ImportRow, ImportState, PendingChangeRow};
 use crate::local::{ActionError, Actor, AuditDetail, MAX_PENDING_APPROVALS};
 use crate::replica::step::interface::{
@@ -151,11 +151,7 @@ impl WriteExecutor<'_, '_> {
 
     /// Stores the effect that an approver has accepted. What was approved earlier stays approved, and an
     /// approval that names no effect covers any.
-    pub(super) fn limit_import(
-        &mut self,
-        id: u64,
-        mut limit: Option<EffectLimit>,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn limit_import(&mut self, id: u64, mut limit: Option<EffectLimit>) -> Result<()> {
         if let Some(import) = ImportRow::find(&self.work.draft, id)? {
             if let Some((limit, earlier)) = limit.as_mut().zip(import.limit.as_ref()) {
                 limit.include(earlier);
@@ -232,12 +228,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Notes the answer to an import's request for approval.
-    pub(super) fn answer_import(
-        &mut self,
-        id: u64,
-        audit: u64,
-        is_approved: bool,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn answer_import(&mut self, id: u64, audit: u64, is_approved: bool) -> Result<()> {
         // An import that has stopped half-way may have been undone meanwhile.
         let import = ImportRow::find(&self.work.draft, id)?;
         if let Some(import) = import.filter(|it| it.state() == ImportState::Pending) {

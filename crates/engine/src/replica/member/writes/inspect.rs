@@ -8,7 +8,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::WriteExecutor;
 use crate::ledger::rows::{LoanRow, PackedLoanRow};
-use crate::ledger::{LedgerError, loan_key};
+use crate::ledger::{LedgerError, Result, loan_key};
 use crate::local::AuditDetail;
 use crate::replica::evidence::index::subject_of;
 use crate::replica::member::outbox::counter_disputes;
@@ -67,10 +67,7 @@ impl Write {
 
 impl WriteExecutor<'_, '_> {
     /// The subject and the detail of an audit entry about a change that has no entry of its own yet.
-    pub(super) fn describe(
-        &self,
-        change: &Write,
-    ) -> Result<(Option<SubjectTag>, AuditDetail), LedgerError> {
+    pub(super) fn describe(&self, change: &Write) -> Result<(Option<SubjectTag>, AuditDetail)> {
         let name = change.name();
         let (text, import) = match change {
             Write::AdmitImport(id) | Write::UndoImport(id) => (format!("{name} {id}"), Some(*id)),
@@ -93,7 +90,7 @@ impl WriteExecutor<'_, '_> {
 
     /// A digest of what a change would overwrite regardless of its date. If that differs at the time of
     /// the approval, the change would undo a later write that its requester never saw.
-    pub(super) fn basis(&self, change: &Write) -> Result<Vec<u8>, LedgerError> {
+    pub(super) fn basis(&self, change: &Write) -> Result<Vec<u8>> {
         let reader = self.reader();
         let mut hash = Sha256::new();
         let mut references = Vec::new();
@@ -185,7 +182,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// The tags that a change names, each once, beginning with the first borrower's preferred one.
-    pub(super) fn subjects(&self, change: &Write) -> Result<Vec<SubjectTag>, LedgerError> {
+    pub(super) fn subjects(&self, change: &Write) -> Result<Vec<SubjectTag>> {
         let draft = &self.work.draft;
         let mut tags = Vec::new();
         let registered = |reference: &str| {

@@ -4,7 +4,7 @@ use interlock_record::{Span, Time};
 
 use super::WriteExecutor;
 use crate::ledger::rows::AuditLinkRow;
-use crate::ledger::{Column, Ledger as _, LedgerError};
+use crate::ledger::{Column, Ledger as _, Result};
 
 const SWEEP_INTERVAL: Span = Span::from_secs(3_600);
 /// The most links that one step removes.
@@ -12,11 +12,7 @@ const MAX_REMOVED: usize = 64;
 
 impl WriteExecutor<'_, '_> {
     /// Links an import or request to tags or statement ids, for the charter's retention period.
-    pub(super) fn link(
-        &mut self,
-        id: u64,
-        names: impl Iterator<Item = [u8; 32]>,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn link(&mut self, id: u64, names: impl Iterator<Item = [u8; 32]>) -> Result<()> {
         let mut prefixes: Vec<_> = names.map(AuditLinkRow::prefix).collect();
         if !prefixes.is_empty() {
             let now = self.work.now;
@@ -33,7 +29,7 @@ impl WriteExecutor<'_, '_> {
         Ok(())
     }
 
-    pub(super) fn remove_expired_links(&mut self) -> Result<(), LedgerError> {
+    pub(super) fn remove_expired_links(&mut self) -> Result<()> {
         let now = self.work.horizon();
         let is_recent = |at: Time| (at..at.plus(SWEEP_INTERVAL)).contains(&now);
         if !self.timers.links_swept_at.is_some_and(is_recent) {

@@ -26,7 +26,7 @@ use self::effect::EffectNotes;
 use self::trial::TrialWrite;
 use self::undo::UndoProgress;
 use self::waiting::WaitingPass;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::RequestRow;
 use crate::local::ActionError;
 use crate::replica::decide::Decisions;
@@ -47,7 +47,7 @@ use crate::replica::step::work::Work;
 /// How long the node waits after it could not sign something that is due.
 const BACK_OFF: Span = Span::from_secs(30);
 
-type Outcome<T = WriteOutcome> = Result<Result<T, ActionError>, LedgerError>;
+type Outcome<T = WriteOutcome> = Result<Result<T, ActionError>>;
 
 /// When the node has to act without a caller. It is rebuilt from the ledger after a start.
 #[derive(Debug, Default)]
@@ -78,7 +78,7 @@ pub(crate) struct WriteExecutor<'a, 'w> {
 
 impl WriteExecutor<'_, '_> {
     /// Does what is due without a caller.
-    pub(crate) fn tick(&mut self) -> Result<(), LedgerError> {
+    pub(crate) fn tick(&mut self) -> Result<()> {
         self.end_due_requests()?;
         self.remove_expired_links()?;
         remove_placeholders(self.decisions, self.feeds, self.work)?;
@@ -87,7 +87,7 @@ impl WriteExecutor<'_, '_> {
         self.sign_waiting_flags()
     }
 
-    fn execute(&mut self, mut request: WriteRequest) -> Result<WriteResponse, LedgerError> {
+    fn execute(&mut self, mut request: WriteRequest) -> Result<WriteResponse> {
         let response = match self.admit(&mut request)? {
             Err(refused) => WriteResponse::of(Err(refused)),
             Ok(false) if request.mode == WriteMode::Commit => {
@@ -102,10 +102,7 @@ impl WriteExecutor<'_, '_> {
         Ok(response)
     }
 
-    fn execute_after_trial(
-        &mut self,
-        mut request: WriteRequest,
-    ) -> Result<WriteResponse, LedgerError> {
+    fn execute_after_trial(&mut self, mut request: WriteRequest) -> Result<WriteResponse> {
         let mut trial = self.trial(request.write.clone(), &request.author, request.mode, None)?;
         if trial.count.is_cut_short {
             match std::mem::replace(&mut request.counting, EffectCountMode::Partial) {
@@ -187,7 +184,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Whether a retry gets its earlier answer. Statements that a charter has voided are signed again.
-    fn is_repeat(&self, write: &Write, done: &RequestRow) -> Result<bool, LedgerError> {
+    fn is_repeat(&self, write: &Write, done: &RequestRow) -> Result<bool> {
         let member = self.feeds.own.member;
         let charter = self.feeds.charters.newest();
         Ok(!matches!(write, Write::Statements { .. })
@@ -267,7 +264,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Completes the step's earlier writes, so that the next one is judged by their result.
-    fn catch_up(&mut self) -> Result<(), LedgerError> {
+    fn catch_up(&mut self) -> Result<()> {
         let Self {
             feeds,
             decisions,

@@ -6,7 +6,7 @@ use interlock_types::effects::EffectRow;
 use super::trial::TrialWrite;
 use super::{BACK_OFF, Outcome, WriteExecutor};
 use crate::ledger::rows::{ChangeRow, PendingChangeRow, RequestRow};
-use crate::ledger::{Column, LedgerError};
+use crate::ledger::{Column, Result};
 use crate::local::{
     APPROVAL_LIFETIME, ActionError, ActionOutcome, Actor, DISPUTE_TIMEOUT, MAX_PENDING_APPROVALS,
     tag_bytes,
@@ -22,10 +22,7 @@ use crate::replica::step::work::Work;
 const GRANTED: &str = "APPROVAL_GRANTED";
 
 /// The pending change that a write approves or rejects.
-pub(super) fn answered_by(
-    write: &Write,
-    work: &Work<'_>,
-) -> Result<Option<PendingChangeRow>, LedgerError> {
+pub(super) fn answered_by(write: &Write, work: &Work<'_>) -> Result<Option<PendingChangeRow>> {
     let Write::Action {
         action: Action::Approve(id) | Action::Reject(id),
         ..
@@ -38,7 +35,7 @@ pub(super) fn answered_by(
 
 /// Whether a retry of a pending recall restores flags, although the request restores none. The
 /// idempotency key cannot show that, because a retry after the approval finds nothing left to restore.
-pub(super) fn adds_restore(write: &Write, id: u64, work: &Work<'_>) -> Result<bool, LedgerError> {
+pub(super) fn adds_restore(write: &Write, id: u64, work: &Work<'_>) -> Result<bool> {
     let stored = PendingChangeRow::find(&work.draft, id, work.now)?
         .and_then(|it| Statement::reread(&it.change.drafts.last()?.statement));
     Ok(write.restores_flags() && matches!(stored, Some(Statement::Recall(_))))
@@ -52,7 +49,7 @@ impl WriteExecutor<'_, '_> {
         author: &Actor,
         key: Option<IdempotencyKey>,
         trial: &TrialWrite,
-    ) -> Result<ActionError, LedgerError> {
+    ) -> Result<ActionError> {
         // A node that cannot sign may lack the records that statements refer to.
         let behind = match write {
             Write::Statements { .. } => self.signing_refusal(trial),
@@ -69,12 +66,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Links a request to everyone whom it names or affects, except a borrower who is to be erased.
-    fn link_request(
-        &mut self,
-        id: u64,
-        write: &Write,
-        trial: &TrialWrite,
-    ) -> Result<(), LedgerError> {
+    fn link_request(&mut self, id: u64, write: &Write, trial: &TrialWrite) -> Result<()> {
         let mut tags = trial.count.affected.clone();
         tags.extend(self.subjects(write)?);
         if write.name() == "ERASE" {
@@ -91,7 +83,7 @@ impl WriteExecutor<'_, '_> {
         author: &Actor,
         request: Option<IdempotencyKey>,
         effect: EffectRow,
-    ) -> Result<ActionError, LedgerError> {
+    ) -> Result<ActionError> {
         let now = self.work.now;
         // Records can be dated slightly ahead of the clock.
         let last = self
@@ -236,7 +228,7 @@ impl WriteExecutor<'_, '_> {
 
     /// Signs the disputes that nobody has answered in time and the changes that lack only a signature,
     /// and expires other requests.
-    pub(super) fn end_due_requests(&mut self) -> Result<(), LedgerError> {
+    pub(super) fn end_due_requests(&mut self) -> Result<()> {
         use PublishRefused::{NoSuchDispute, NotReady, NotSigning, SignerFailed};
         let horizon = self.work.horizon();
         if self.timers.pending.is_some_and(|next| horizon < next) {
@@ -342,23 +334,13 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Closes a request so that a retry finds it rejected.
-    fn discard(
-        &mut self,
-        row: &PendingChangeRow,
-        act: &str,
-        person: &Actor,
-    ) -> Result<u64, LedgerError> {
+    fn discard(&mut self, row: &PendingChangeRow, act: &str, person: &Actor) -> Result<u64> {
         remember_unapproved(&request_of(row), row.id, true, self.work);
         self.close(row, act, person)
     }
 
     /// Removes a request, and returns the number of the audit entry that says why.
-    fn close(
-        &mut self,
-        row: &PendingChangeRow,
-        act: &str,
-        person: &Actor,
-    ) -> Result<u64, LedgerError> {
+    fn close(&mut self, row: &PendingChangeRow, act: &str, person: &Actor) -> Result<u64> {
         let key = PendingChangeRow::key(row.id);
         // The row has the content of statements or loans, which may have to be erased later.
         if !row.change.drafts.is_empty()

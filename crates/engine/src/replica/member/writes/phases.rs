@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::WriteExecutor;
 use super::pending::answered_by;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::step::interface::{
     Effect, Oversight, Write, WriteMode, WriteRequest, WriteResponse,
 };
@@ -39,7 +39,7 @@ impl StepWrites {
         ticket: u64,
         request: WriteRequest,
         work: &Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let WriteRequest {
             write,
             author,
@@ -68,11 +68,7 @@ impl StepWrites {
 
 impl WriteExecutor<'_, '_> {
     /// Executes and answers the writes of one phase.
-    pub(crate) fn run(
-        &mut self,
-        phase: WritePhase,
-        writes: &mut StepWrites,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn run(&mut self, phase: WritePhase, writes: &mut StepWrites) -> Result<()> {
         let mut tickets = Vec::new();
         let mut packed = Vec::new();
         for (ticket, request) in writes.queued.remove(&phase).unwrap_or_default() {

@@ -7,7 +7,7 @@ use interlock_record::SubjectTag;
 use super::comparison::TrialComparison;
 use super::effect::EffectNotes;
 use super::{WriteExecutor, WriteTimers};
-use crate::ledger::{Column, LedgerError, MetaKey, row};
+use crate::ledger::{Column, MetaKey, Result, row};
 use crate::local::{ActionError, Actor};
 use crate::replica::evidence::index::SearchLimits;
 use crate::replica::evidence::known::{EvidenceReader, LATE_RECALLS};
@@ -72,7 +72,7 @@ impl WriteExecutor<'_, '_> {
         &mut self,
         request: &WriteRequest,
         mut trial: TrialWrite,
-    ) -> Result<WriteResponse, LedgerError> {
+    ) -> Result<WriteResponse> {
         if request.oversight == Oversight::Approval {
             trial.preview.needs_approval |= !self.is_harmless(&request.write, &trial)?;
         }
@@ -130,7 +130,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// A trial of this request that needs nothing more from the replica.
-    pub(super) fn count_job(&self, request: &WriteRequest) -> Result<EffectCountJob, LedgerError> {
+    pub(super) fn count_job(&self, request: &WriteRequest) -> Result<EffectCountJob> {
         let WriteRequest {
             write,
             author,
@@ -197,7 +197,7 @@ impl WriteExecutor<'_, '_> {
         author: &Actor,
         mode: WriteMode,
         may_continue: Option<&mut dyn FnMut() -> bool>,
-    ) -> Result<TrialWrite, LedgerError> {
+    ) -> Result<TrialWrite> {
         let mut work = self.work.fork();
         let mut notes = EffectNotes::default();
         // One more than a batch, so that `follow_up` can tell that work is left.
@@ -275,10 +275,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Does the work that the write has left to later steps. Returns whether some is still left.
-    fn follow_up(
-        &mut self,
-        mut may_continue: Option<&mut dyn FnMut() -> bool>,
-    ) -> Result<bool, LedgerError> {
+    fn follow_up(&mut self, mut may_continue: Option<&mut dyn FnMut() -> bool>) -> Result<bool> {
         let queued = self.work.draft.written_keys(Column::Revisits).into_iter();
         let mut tasks: VecDeque<_> = queued.map(|key| (key, Vec::new())).collect();
         let mut late = self.work.draft.written_keys(Column::Meta);

@@ -5,9 +5,7 @@ use interlock_types::effects::ImportKind;
 
 use super::{BACK_OFF, Outcome, WriteExecutor, WriteTimers};
 use crate::ledger::rows::{ImportRow, ImportState, LoanRow, QueuedWrite, StoredRow as _};
-use crate::ledger::{
-    Column, LOANS, Ledger as _, LedgerError, end_of_prefix, number_key, number_of_key,
-};
+use crate::ledger::{Column, LOANS, Ledger as _, Result, end_of_prefix, number_key, number_of_key};
 use crate::local::{ActionError, Actor, AuditDetail};
 use crate::replica::evidence::known::EvidenceReader;
 use crate::replica::member::outbox::deferred::defer_undo;
@@ -58,8 +56,8 @@ impl EvidenceReader<'_> {
     /// The page of an undo that begins at `from`, which is empty for the first.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn undo_page(self, import: &ImportRow, from: &[u8]) -> Result<UndoPage, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn undo_page(self, import: &ImportRow, from: &[u8]) -> Result<UndoPage> {
         let mut scope = UndoScope::new(self.ledger, import);
         if import.file.kind() == ImportKind::Loans {
             return self.imported_loans(&mut scope, from);
@@ -106,11 +104,7 @@ impl EvidenceReader<'_> {
         Ok(page)
     }
 
-    fn imported_loans(
-        self,
-        scope: &mut UndoScope<'_>,
-        from: &[u8],
-    ) -> Result<UndoPage, LedgerError> {
+    fn imported_loans(self, scope: &mut UndoScope<'_>, from: &[u8]) -> Result<UndoPage> {
         let rows = self.ledger.range(
             Column::Retention,
             from.max(LOANS),
@@ -135,11 +129,7 @@ impl EvidenceReader<'_> {
 impl WriteTimers {
     /// Takes sent items out of the outbox. An undo that is done at the counter continues in the feed.
     /// Returns whether there is one.
-    pub(crate) fn note_sent(
-        &mut self,
-        last: u64,
-        work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    pub(crate) fn note_sent(&mut self, last: u64, work: &mut Work<'_>) -> Result<bool> {
         let undone = acknowledge(last, work)?;
         for import in &undone {
             work.draft.put_key(Column::Meta, queue_key(*import));
@@ -212,7 +202,7 @@ impl WriteExecutor<'_, '_> {
         Ok(Err(ActionError::Import(id, why)))
     }
 
-    pub(super) fn continue_undo(&mut self) -> Result<(), LedgerError> {
+    pub(super) fn continue_undo(&mut self) -> Result<()> {
         let now = self.work.now;
         let paused_at = self.timers.undo.paused_at;
         let is_paused = paused_at.is_some_and(|at| (at..at.plus(BACK_OFF)).contains(&now));
@@ -275,7 +265,7 @@ impl WriteExecutor<'_, '_> {
         UndoPage {
             loans, withdrawals, ..
         }: UndoPage,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let Ok(mut seed) = self.seed() else {
             return Ok(false);
         };

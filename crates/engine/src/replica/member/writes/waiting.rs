@@ -4,7 +4,7 @@
 use interlock_record::{Reason, Statement, Time};
 
 use super::{BACK_OFF, WriteExecutor};
-use crate::ledger::{Column, Ledger as _, LedgerError, end_of_prefix};
+use crate::ledger::{Column, Ledger as _, Result, end_of_prefix};
 use crate::local::Actor;
 use crate::replica::evidence::known::{DelayedReport, LATE_RECALLS};
 use crate::replica::member::loans::{LossRecovery, WaitingQueue};
@@ -37,7 +37,7 @@ impl WaitingPass {
 }
 
 impl WriteExecutor<'_, '_> {
-    pub(super) fn sign_waiting_flags(&mut self) -> Result<(), LedgerError> {
+    pub(super) fn sign_waiting_flags(&mut self) -> Result<()> {
         let now = self.work.now;
         for queue in WaitingQueue::ALL {
             if self.timers.waiting[queue as usize].is_due(now)
@@ -58,7 +58,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Continues the oldest recall that has late flags left, or else removes expired delays.
-    pub(super) fn continue_late_recalls(&mut self) -> Result<(), LedgerError> {
+    pub(super) fn continue_late_recalls(&mut self) -> Result<()> {
         let now = self.work.now;
         let end = end_of_prefix(LATE_RECALLS);
         if self
@@ -81,7 +81,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Withdraws one page of a recall's late flags. Returns whether more are left.
-    pub(super) fn withdraw_late_flags(&mut self, task: &[u8]) -> Result<bool, LedgerError> {
+    pub(super) fn withdraw_late_flags(&mut self, task: &[u8]) -> Result<bool> {
         let Some(from) = self.work.draft.get(Column::Meta, task)? else {
             return Ok(false);
         };
@@ -108,7 +108,7 @@ impl WriteExecutor<'_, '_> {
     }
 
     /// Returns whether all were signed. They leave a part of the daily limit for new flags.
-    fn sign_withdrawals(&mut self, withdrawals: Vec<Statement>) -> Result<bool, LedgerError> {
+    fn sign_withdrawals(&mut self, withdrawals: Vec<Statement>) -> Result<bool> {
         let Ok(mut seed) = self.seed() else {
             return Ok(false);
         };
@@ -135,7 +135,7 @@ impl WriteExecutor<'_, '_> {
             && room == count)
     }
 
-    fn sign_page(&mut self, queue: WaitingQueue) -> Result<WaitingPass, LedgerError> {
+    fn sign_page(&mut self, queue: WaitingQueue) -> Result<WaitingPass> {
         let paused = WaitingPass {
             paused_at: Some(self.work.now),
             ..WaitingPass::default()

@@ -4,7 +4,7 @@
 use interlock_record::{FeedId, Seen, VerifiedRecord};
 
 use crate::ledger::rows::{BranchRow, HeadRow, IndexRow, LogRow};
-use crate::ledger::{Column, LedgerError, branch_key, feed_key, index_key, number_key};
+use crate::ledger::{Column, Result, branch_key, feed_key, index_key, number_key};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::accept::records::fork_proof;
 use crate::replica::replication::erasure::rewind_mark;
@@ -23,7 +23,7 @@ pub const MAX_BRANCH_RECORDS: usize = 65_536;
 impl Feeds {
     /// Recomputes the finality of every feed, after a charter change: other members may count, or a
     /// feed may have ended.
-    pub(crate) fn update_all_finality(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn update_all_finality(&mut self, work: &mut Work<'_>) -> Result<()> {
         self.forks.clear_line_cache();
         let heads: Vec<(FeedId, u64)> = self
             .heads
@@ -44,7 +44,7 @@ impl Feeds {
     }
 
     /// Resolves the forks that had to wait.
-    pub(crate) fn resolve_postponed(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn resolve_postponed(&mut self, work: &mut Work<'_>) -> Result<()> {
         let unresolved = std::mem::take(&mut self.forks.unresolved);
         unresolved
             .into_iter()
@@ -52,11 +52,7 @@ impl Feeds {
     }
 
     /// Recomputes up to where a feed is final, and resolves its fork.
-    pub(crate) fn update_finality(
-        &mut self,
-        feed: FeedId,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn update_finality(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<()> {
         let branches =
             self.forks
                 .update_finality(feed, &self.charters, &self.heads, &work.draft)?;
@@ -74,7 +70,7 @@ impl Feeds {
         feed: FeedId,
         branches: FeedBranches,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let head = self.heads.sequence(feed);
         // The two records where a branch starts prove the exact place of the fork.
         if let Some(place) = self.forks.unproven_branch(feed, head, &branches)
@@ -109,7 +105,7 @@ impl Feeds {
         &mut self,
         record: Option<RecordRef>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let awaited = record.map(|record| (self.own, record));
         if std::mem::replace(&mut self.forks.awaited, awaited) != awaited
             && self.forks.is_forked(self.own)
@@ -120,7 +116,7 @@ impl Feeds {
     }
 
     /// Re-reads all `Seen` statements of a feed, after fewer of them count than before.
-    fn reread_seen(&mut self, source: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn reread_seen(&mut self, source: FeedId, work: &mut Work<'_>) -> Result<()> {
         let named = self
             .forks
             .reread_seen(source, &self.charters, &self.heads, work)?;
@@ -136,7 +132,7 @@ impl Feeds {
         source: FeedId,
         source_sequence: u64,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if !self
             .forks
             .is_seen_counted(&self.charters, source, source_sequence)
@@ -178,7 +174,7 @@ impl Feeds {
         feed: FeedId,
         from: Option<u64>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let Some(changed) = self.forks.set_void(feed, from) else {
             return Ok(());
         };
@@ -207,7 +203,7 @@ impl Feeds {
         feed: FeedId,
         lowest: Option<u64>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if self.forks.lowest_fork(feed) != lowest {
             // The feed's own `Seen` statements count only from before its lowest fork.
             self.reread_seen(feed, work)?;
@@ -220,7 +216,7 @@ impl Feeds {
         &mut self,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let header = record.header();
         let feed = header.feed;
         let place = (header.sequence, record.id());
@@ -263,7 +259,7 @@ impl Feeds {
         feed: FeedId,
         place: RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<u64, LedgerError> {
+    ) -> Result<u64> {
         if !self.forks.links.remove(feed, place) {
             return Ok(0);
         }
@@ -287,7 +283,7 @@ impl Feeds {
         feed: FeedId,
         (sequence, id): RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let line = record_at(&work.draft, feed, sequence)?;
         let branch = branch_record(&work.draft, feed, sequence, id)?;
         let (Some(line), Some(branch)) = (line, branch) else {
@@ -304,7 +300,7 @@ impl Feeds {
         feed: FeedId,
         head: RecordRef,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let Lineage::Known(steps) = self.forks.links.lineage(&work.draft, feed, head)? else {
             return Ok(false);
         };
@@ -362,13 +358,7 @@ impl Feeds {
     }
 
     /// Moves the records `from..=to` off this node's branch, and retracts their statements.
-    fn leave_range(
-        &mut self,
-        feed: FeedId,
-        from: u64,
-        to: u64,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn leave_range(&mut self, feed: FeedId, from: u64, to: u64, work: &mut Work<'_>) -> Result<()> {
         rewind_mark(feed, from, work)?;
         // The latest first: a recall finds the flags that it names only as long as these are there.
         for sequence in (from..=to).rev() {

@@ -9,7 +9,7 @@ use interlock_rules::charter::{
 use interlock_types::claims::CharterClaim;
 
 use crate::ledger::rows::{CharterRow, CharterSignatureRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, charter_key};
+use crate::ledger::{Column, Ledger, LedgerError, Result, charter_key};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::Effect;
 use crate::replica::step::journal::JournalEvent;
@@ -116,7 +116,7 @@ impl Feeds {
         from: MemberId,
         charters: Vec<SignedCharter>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.gossip.note_alive(from, work.now);
         for charter in charters {
             if let Err(error) = self.accept_charter(&charter, work)? {
@@ -181,7 +181,7 @@ impl Feeds {
         &mut self,
         signed: &SignedCharter,
         work: &mut Work<'_>,
-    ) -> Result<Result<u32, BadCharter>, LedgerError> {
+    ) -> Result<Result<u32, BadCharter>> {
         if let Ok(Some(after)) = self.charters.with("charter", signed)
             && let Err(conflict) = self
                 .check_conflicts(&after)
@@ -197,7 +197,7 @@ impl Feeds {
         &mut self,
         signed: &SignedCharter,
         work: &mut Work<'_>,
-    ) -> Result<Result<u32, BadCharter>, LedgerError> {
+    ) -> Result<Result<u32, BadCharter>> {
         let charters = match self.charters.with("charter", signed) {
             Ok(Some(charters)) => charters,
             Ok(None) => return Ok(Ok(self.charters.newest().version)),
@@ -214,11 +214,7 @@ impl Feeds {
     }
 
     /// Replaces the known versions, and updates what depends on them.
-    pub(crate) fn adopt_charters(
-        &mut self,
-        charters: Charters,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn adopt_charters(&mut self, charters: Charters, work: &mut Work<'_>) -> Result<()> {
         let before = std::mem::replace(&mut self.charters, Arc::new(charters));
         self.journal_change(&before, work);
         if before.newest().id() != self.charters.newest().id() {
@@ -255,7 +251,7 @@ impl Feeds {
     }
 
     /// Stores the versions from the configuration in the ledger.
-    pub(crate) fn save_charters(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn save_charters(&mut self, work: &mut Work<'_>) -> Result<()> {
         if self.unsaved.is_empty() {
             return Ok(());
         }
@@ -319,7 +315,7 @@ impl CharterRow {
     ///
     /// # Errors
     /// [`LedgerError::Corrupt`].
-    pub fn signed(self) -> Result<SignedCharter, LedgerError> {
+    pub fn signed(self) -> Result<SignedCharter> {
         let signatures: Option<Vec<_>> = self
             .signatures
             .iter()
@@ -341,10 +337,7 @@ pub(crate) fn corrupt_charter(what: &dyn std::fmt::Display) -> LedgerError {
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn signed_charters(
-    ledger: &dyn Ledger,
-    version: u32,
-) -> Result<Vec<SignedCharter>, LedgerError> {
+pub fn signed_charters(ledger: &dyn Ledger, version: u32) -> Result<Vec<SignedCharter>> {
     let from = charter_key(version, Digest([0; 32]));
     let rows = ledger.range_from(Column::Charters, &from, usize::MAX)?;
     rows.iter()
@@ -371,7 +364,7 @@ impl CharterReader {
     ///
     /// # Errors
     /// [`LedgerError`].
-    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<SignedCharter>, LedgerError> {
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<SignedCharter>> {
         let Some((key, value)) = ledger.range_from(Column::Charters, &self.next, 1)?.pop() else {
             return Ok(None);
         };

@@ -6,9 +6,7 @@
 use interlock_record::{FeedId, Header};
 
 use crate::ledger::rows::{CountersRow, LogRow, StoredRow as _};
-use crate::ledger::{
-    Column, Ledger, LedgerError, end_of_prefix, feed_key, number_key, number_of_key,
-};
+use crate::ledger::{Column, Ledger, Result, end_of_prefix, feed_key, number_key, number_of_key};
 use crate::replica::step::heads::record_at;
 use crate::replica::step::work::Work;
 
@@ -21,12 +19,12 @@ const MAX_SCANNED_PER_TICK: usize = 256;
 /// feed's head.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn latest_held(
     ledger: &dyn Ledger,
     feed: FeedId,
     mut last: u64,
-) -> Result<Option<(u64, LogRow)>, LedgerError> {
+) -> Result<Option<(u64, LogRow)>> {
     let counters = CountersRow::read(ledger)?;
     let end = end_of_prefix(&prefix(feed));
     while last > 0 {
@@ -56,7 +54,7 @@ pub(super) fn note_held(header: &Header, work: &mut Work<'_>) {
 }
 
 /// Continues to rebuild the index, if it is incomplete.
-pub(super) fn index_held(work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(super) fn index_held(work: &mut Work<'_>) -> Result<()> {
     if work.counters.held_indexed == work.counters.held {
         return Ok(());
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use interlock_record::{FeedId, MemberId, RecordId, Time, VerifiedRecord};
 use interlock_rules::charter::{Charters, SignedCharter, UnreadableCharter};
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::replication::accept::early::EarlyRecords;
 use crate::replica::replication::accept::volumes::Volumes;
 use crate::replica::replication::content::ContentSearch;
@@ -72,7 +72,7 @@ impl Feeds {
         own: FeedId,
         charters: Charters,
         unsaved: Vec<SignedCharter>,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let (heads, voids) = Heads::read(ledger)?;
         Ok(Self {
             own,
@@ -93,11 +93,7 @@ impl Feeds {
     }
 
     /// A throwaway copy with enough state to accept this node's next records.
-    pub(crate) fn for_preview(
-        &self,
-        ledger: &dyn Ledger,
-        mode: WriteMode,
-    ) -> Result<Self, LedgerError> {
+    pub(crate) fn for_preview(&self, ledger: &dyn Ledger, mode: WriteMode) -> Result<Self> {
         let mut clock = ClockCheck::read(ledger)?;
         clock.switch_off();
         clock.is_start_forced = true;
@@ -125,7 +121,7 @@ impl Feeds {
         from: MemberId,
         answer: &ContentAnswer,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if self
             .content
             .answered(from, answer, (&self.charters, &mut self.gossip), work)?
@@ -163,7 +159,7 @@ impl Feeds {
     }
 
     /// Time has passed: accepts deferred records that are due, and announces changed heads.
-    pub(crate) fn tick(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn tick(&mut self, work: &mut Work<'_>) -> Result<()> {
         self.retry_all_deferred(work)?;
         self.resolve_postponed(work)?;
         held::index_held(work)?;
@@ -188,7 +184,7 @@ impl Feeds {
     }
 
     /// Pulls missing records from peers, and missing content from those that are still free.
-    pub(crate) fn pull_missing(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn pull_missing(&mut self, work: &mut Work<'_>) -> Result<()> {
         self.early.retain(|feed| self.gossip.is_pulled(feed));
         let blocked: BTreeSet<FeedId> = self
             .deferred

@@ -7,7 +7,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{ForkRow, IndexRow, LogRow};
-use crate::ledger::{LedgerError, fork_key, hole_key, hole_of_key, index_key, number_key};
+use crate::ledger::{Result, fork_key, hole_key, hole_of_key, index_key, number_key};
 use crate::replica::replication::accept::Feeds;
 use crate::replica::replication::erasure::{close_hole, holes_of};
 use crate::replica::replication::forks::ForkPoint;
@@ -41,7 +41,7 @@ impl Feeds {
         from: MemberId,
         records: Vec<VerifiedRecord>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.gossip.note_alive(from, work.now);
 
         let mut new = 0;
@@ -83,7 +83,7 @@ impl Feeds {
         from: MemberId,
         record: VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<RecordOutcome, LedgerError> {
+    ) -> Result<RecordOutcome> {
         let header = record.header();
         let feed = header.feed;
         let sequence = header.sequence;
@@ -169,7 +169,7 @@ impl Feeds {
     }
 
     /// Accepts the early records that follow a feed's head now.
-    fn retry_early(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn retry_early(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<()> {
         while let Some((from, record)) = self.early.take(feed, self.heads.sequence(feed) + 1) {
             self.receive_record(from, record, work)?;
             self.retry_deferred(feed, work)?;
@@ -184,7 +184,7 @@ impl Feeds {
         from: MemberId,
         record: VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<RecordOutcome, LedgerError> {
+    ) -> Result<RecordOutcome> {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let newer_charter = record.header().charter_version > self.charters.newest().version;
@@ -208,7 +208,7 @@ impl Feeds {
     }
 
     /// Accepts the deferred records of a feed that are due.
-    fn retry_deferred(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn retry_deferred(&mut self, feed: FeedId, work: &mut Work<'_>) -> Result<()> {
         if mutated(Mutant::FutureRecordForgotten) {
             return Ok(());
         }
@@ -238,7 +238,7 @@ impl Feeds {
         }
     }
 
-    pub(crate) fn retry_all_deferred(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn retry_all_deferred(&mut self, work: &mut Work<'_>) -> Result<()> {
         let feeds: Vec<FeedId> = self.deferred.keys().copied().collect();
         feeds
             .into_iter()
@@ -253,7 +253,7 @@ impl Feeds {
         head: FeedHead,
         mut cases: Vec<Vec<u8>>,
         work: &mut Work<'_>,
-    ) -> Result<Acceptance, LedgerError> {
+    ) -> Result<Acceptance> {
         let header = record.header();
         let feed = header.feed;
         let earlier = self.remove_branch_record(feed, (header.sequence, record.id()), work)?;
@@ -325,7 +325,7 @@ impl Feeds {
         from: MemberId,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let header = record.header();
         let feed = header.feed;
         let sequence = header.sequence;
@@ -360,7 +360,7 @@ impl Feeds {
         &mut self,
         header: &VerifiedHeader,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let feed = header.header().feed;
         let sequence = header.header().sequence;
         let Some(known) = verified_at(&work.draft, feed, sequence)? else {
@@ -396,7 +396,7 @@ impl Feeds {
         record: &VerifiedRecord,
         from: MemberId,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let header = record.header();
         let feed = header.feed;
         let sequence = header.sequence;
@@ -449,7 +449,7 @@ impl Feeds {
         &mut self,
         forks: &[VerifiedFork],
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         for fork in forks {
             self.note_fork(fork.feed(), fork.sequence(), fork.proof(), work)?;
         }
@@ -464,7 +464,7 @@ impl Feeds {
         sequence: u64,
         proof: &ForkProof,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let lowest = self.forks.lowest_fork(feed);
         if !self
             .forks

@@ -4,7 +4,7 @@ use interlock_record::{FeedId, Position, Statement, StatementId, SubjectTag, Ver
 
 use crate::ledger::rows::{AwaitedRow, DisputeDayRow, ErasureRow, SeenRow};
 use crate::ledger::{
-    Column, LedgerError, dispute_day_key, recall_key, release_key, seen_key, target_key,
+    Column, Result, dispute_day_key, recall_key, release_key, seen_key, target_key,
 };
 use crate::replica::evidence::index::{
     SearchLimits, recalled_subjects, subject_of, touch_later_disputes,
@@ -21,7 +21,7 @@ impl Feeds {
         arrival: u64,
         record: &VerifiedRecord,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let rules = self.charters.rules_at(record.header().time);
@@ -109,7 +109,7 @@ fn remove_reference(
     position: Position,
     id: StatementId,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     if let Some(subject) = subject_of(&work.draft, target)? {
         return remove_evidence(subject, position, id, work);
     }
@@ -126,7 +126,7 @@ fn remove_evidence(
     position: Position,
     id: StatementId,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     if !work
         .draft
         .remove_evidence(subject, (position, id))?
@@ -138,12 +138,7 @@ fn remove_evidence(
 }
 
 /// Removes the heads of a feed that one record named.
-fn remove_seen(
-    of: FeedId,
-    source: FeedId,
-    sequence: u64,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+fn remove_seen(of: FeedId, source: FeedId, sequence: u64, work: &mut Work<'_>) -> Result<()> {
     let key = seen_key(of, source.member);
     let Some(mut row) = work.draft.row::<SeenRow>(&key)? else {
         return Ok(());

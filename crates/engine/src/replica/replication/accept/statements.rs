@@ -12,7 +12,7 @@ use crate::ledger::rows::{
     AwaitedRow, DisputeDayRow, ErasureRow, LogRow, StatementRow, StoredRow as _,
 };
 use crate::ledger::{
-    Column, Draft, Ledger, LedgerError, dispute_day_key, end_of_prefix, index_key, recall_key,
+    Column, Draft, Ledger, Result, dispute_day_key, end_of_prefix, index_key, recall_key,
     release_key,
 };
 use crate::replica::evidence::index::{
@@ -48,7 +48,7 @@ impl Feeds {
         record: &VerifiedRecord,
         indices: &[u32],
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let feed = record.header().feed;
         let sequence = record.header().sequence;
         let charters = self.charters.clone();
@@ -167,11 +167,7 @@ impl Feeds {
     }
 
     /// Removes the checks of an application, if this member's statement withdraws it as a mistake.
-    fn forget_mistaken_checks(
-        &mut self,
-        statement: &Statement,
-        work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn forget_mistaken_checks(&mut self, statement: &Statement, work: &mut Work<'_>) -> Result<()> {
         if let Statement::Withdraw(it) = statement
             && is_mistake(it.cause)
             && let Some(target) = target(&work.draft, it.statement)?
@@ -192,7 +188,7 @@ fn apply_statement(
     accepted: &AcceptedStatement<'_>,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<Option<SubjectTag>, LedgerError> {
+) -> Result<Option<SubjectTag>> {
     match statement {
         Statement::Flag(flag) => {
             add_target(flag.subject, accepted, work)?;
@@ -290,7 +286,7 @@ fn add_target(
     subject: SubjectTag,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     put_target(accepted.id, accepted.place(), None, work);
     add_evidence(subject, accepted.row, work)?;
     let Some(awaited) = accepted.awaited else {
@@ -326,7 +322,7 @@ fn count_dispute(
     subject: Option<SubjectTag>,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let row = DisputeDayRow {
         dispute: accepted.row.clone(),
         subject,
@@ -341,7 +337,7 @@ fn add_reference(
     named: StatementId,
     accepted: &AcceptedStatement<'_>,
     work: &mut Work<'_>,
-) -> Result<Option<(TargetKind, SubjectTag)>, LedgerError> {
+) -> Result<Option<(TargetKind, SubjectTag)>> {
     if work.uses_counter {
         work.contested.insert(named);
     }
@@ -373,10 +369,7 @@ fn add_reference(
 }
 
 /// Recalls by the flag's issuer that are later than the flag.
-fn later_recalls(
-    accepted: &AcceptedStatement<'_>,
-    work: &Work<'_>,
-) -> Result<Vec<StatementRow>, LedgerError> {
+fn later_recalls(accepted: &AcceptedStatement<'_>, work: &Work<'_>) -> Result<Vec<StatementRow>> {
     let from = recall_key(accepted.position);
     let to = end_of_prefix(&from[..MemberId::MAX_LEN]);
     statement_rows(&work.draft, Column::Recalls, &from, &to)
@@ -387,7 +380,7 @@ fn statement_rows(
     column: Column,
     from: &[u8],
     to: &[u8],
-) -> Result<Vec<StatementRow>, LedgerError> {
+) -> Result<Vec<StatementRow>> {
     let rows = draft.range(column, from, to, usize::MAX)?;
     rows.iter()
         .map(|(_, value)| StatementRow::from_bytes(column, value))
@@ -400,7 +393,7 @@ fn apply_release(
     accepted: &AcceptedStatement<'_>,
     charters: &Charters,
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let key = release_key(release.feed, release.sequence, accepted.position);
     work.draft
         .put_statement(Column::Releases, key, accepted.row);

@@ -8,7 +8,7 @@ use interlock_rules::breaker::Window;
 use interlock_rules::charter::{Charters, day_of};
 
 use crate::ledger::rows::{IndexRow, LogRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, index_key, number_key, row};
+use crate::ledger::{Column, Ledger, Result, index_key, number_key, row};
 use crate::replica::step::heads::{Heads, record_at};
 use crate::replica::step::interface::{QuotaUse, WriteMode};
 
@@ -27,11 +27,7 @@ pub(super) struct Volumes {
 }
 
 impl Volumes {
-    pub(super) fn read(
-        ledger: &dyn Ledger,
-        charters: &Charters,
-        heads: &Heads,
-    ) -> Result<Self, LedgerError> {
+    pub(super) fn read(ledger: &dyn Ledger, charters: &Charters, heads: &Heads) -> Result<Self> {
         let mut volumes = Self::default();
         for (feed, head) in heads.all() {
             volumes.fill(ledger, charters, *feed, head.sequence)?;
@@ -65,7 +61,7 @@ impl Volumes {
         charters: &Charters,
         feed: FeedId,
         sequence: u64,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.windows.remove(&feed);
         self.days.remove(&feed);
         let Some(last) = record_at(ledger, feed, sequence)? else {
@@ -167,12 +163,7 @@ impl Volumes {
 }
 
 /// The records of a feed that are later than `start`, up to the record `last`.
-fn read_window(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    mut last: u64,
-    start: Time,
-) -> Result<Window, LedgerError> {
+fn read_window(ledger: &dyn Ledger, feed: FeedId, mut last: u64, start: Time) -> Result<Window> {
     let mut window = Window::new();
     while last > 0 {
         let before = last.saturating_sub(INDEX_PAGE_ROWS);
@@ -193,10 +184,7 @@ fn read_window(
     Ok(window)
 }
 
-fn time_and_flags(
-    ledger: &dyn Ledger,
-    index: &IndexRow,
-) -> Result<Option<(Time, u32)>, LedgerError> {
+fn time_and_flags(ledger: &dyn Ledger, index: &IndexRow) -> Result<Option<(Time, u32)>> {
     if let Some(time) = index.time.and_then(Time::from_micros) {
         return Ok(Some((time, index.flags)));
     }

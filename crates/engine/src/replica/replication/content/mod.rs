@@ -17,7 +17,7 @@ use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, MemberId, Time, VerifiedRecord};
 use interlock_rules::charter::Charters;
 
-use crate::ledger::{Column, EXPIRIES, Ledger, LedgerError, pages};
+use crate::ledger::{Column, EXPIRIES, Ledger, Result, pages};
 use crate::replica::replication::erasure::note_holes;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;
@@ -70,7 +70,7 @@ pub(crate) struct ContentSearch {
 }
 
 impl ContentSearch {
-    pub(crate) fn open(ledger: &dyn Ledger, own: MemberId) -> Result<Self, LedgerError> {
+    pub(crate) fn open(ledger: &dyn Ledger, own: MemberId) -> Result<Self> {
         let mut count = 0;
         for page in pages(
             ledger,
@@ -140,7 +140,7 @@ impl ContentSearch {
         heads: &Heads,
         gossip: &mut Gossip,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.count_closed(work);
         // Otherwise every step would read the tombstones of closed holes.
         if self.count == 0 {
@@ -217,7 +217,7 @@ impl ContentSearch {
         answer: &ContentAnswer,
         (charters, gossip): (&Charters, &mut Gossip),
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let Some(scan) = self.scans.get_mut(&from) else {
             return Ok(false);
         };

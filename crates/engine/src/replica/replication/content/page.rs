@@ -7,7 +7,7 @@ use interlock_record::{FeedId, RecordId};
 use interlock_types::claims::{MissingContent, PullRange, RequestedRange};
 
 use crate::ledger::rows::IndexRow;
-use crate::ledger::{Column, Ledger as _, LedgerError, Row, hole_of_key, index_key};
+use crate::ledger::{Column, Ledger as _, Result, Row, hole_of_key, index_key};
 use crate::replica::step::work::Work;
 
 /// For each feed, the record up to which holes are left out.
@@ -28,7 +28,7 @@ impl Page {
         skipped: Skipped<'_>,
         may_span: bool,
         work: &Work<'_>,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let (rows, mut after) = read_rows((from, end), skipped, work)?;
         let mut ranges: Vec<(PullRange, Vec<(u64, u32)>)> = Vec::new();
         for (key, _) in rows {
@@ -88,7 +88,7 @@ fn read_rows(
     (from, end): (&[u8], &[u8]),
     skipped: Skipped<'_>,
     work: &Work<'_>,
-) -> Result<(Vec<Row>, Vec<u8>), LedgerError> {
+) -> Result<(Vec<Row>, Vec<u8>)> {
     let read = |from: &[u8], end: &[u8], most| {
         if from < end {
             work.draft.range(Column::Holes, from, end, most)

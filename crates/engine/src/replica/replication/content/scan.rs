@@ -10,7 +10,7 @@ use interlock_record::{FeedId, Span, Time};
 use interlock_types::claims::{PullRange, RequestedRange};
 
 use super::page::Page;
-use crate::ledger::{EXPIRIES, LedgerError, index_key};
+use crate::ledger::{EXPIRIES, Result, index_key};
 use crate::replica::step::heads::Heads;
 use crate::replica::step::interface::CONTENT_PULL_INTERVAL;
 use crate::replica::step::work::Work;
@@ -130,7 +130,7 @@ impl PeerScan {
         end: &[u8],
         heads: &Heads,
         work: &Work<'_>,
-    ) -> Result<Option<Vec<RequestedRange>>, LedgerError> {
+    ) -> Result<Option<Vec<RequestedRange>>> {
         let Some(pass) = &mut self.pass else {
             return Ok(None);
         };

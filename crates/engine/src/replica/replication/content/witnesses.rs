@@ -8,7 +8,7 @@ use interlock_rules::charter::Charters;
 
 use super::ContentSearch;
 use crate::ledger::rows::{IndexRow, MissingContentRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, hole_key, hole_of_key, index_key, row};
+use crate::ledger::{Column, Ledger, Result, hole_key, hole_of_key, index_key, row};
 use crate::replica::replication::erasure::{Hole, Witnesses};
 use crate::replica::step::heads::verified_at;
 use crate::replica::step::work::Work;
@@ -51,7 +51,7 @@ impl ContentSearch {
         sequences: &RangeInclusive<u64>,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let confirmations = self.confirmations(feed, charters);
         let from = index_key(feed, *sequences.start());
         let to = index_key(feed, sequences.end() + 1);
@@ -89,7 +89,7 @@ impl ContentSearch {
         (record, indexes): (&VerifiedRecord, &[u32]),
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let header = record.header();
         let feed = header.feed;
         let sequence = header.sequence;
@@ -132,7 +132,7 @@ fn id_and_time(
     feed: FeedId,
     sequence: u64,
     ledger: &dyn Ledger,
-) -> Result<Option<(RecordId, Time)>, LedgerError> {
+) -> Result<Option<(RecordId, Time)>> {
     let index = row::<IndexRow>(ledger, &index_key(feed, sequence))?;
     let known = index.and_then(|it| RecordId::from_slice(&it.id).zip(Time::from_micros(it.time?)));
     if known.is_some() {

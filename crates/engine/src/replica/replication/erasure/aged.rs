@@ -10,7 +10,7 @@ use interlock_rules::limits::activity_kept;
 
 use crate::ledger::rows::LogRow;
 use crate::ledger::{
-    Column, EXPIRIES, Feature, Ledger, LedgerError, evidence_of, expiry_key, number_key,
+    Column, EXPIRIES, Feature, Ledger, Result, evidence_of, expiry_key, number_key,
     record_of_expiry, target_key,
 };
 use crate::replica::replication::erasure::queue::purge;
@@ -25,11 +25,7 @@ const fn last_day(activity: &Activity) -> i64 {
 }
 
 /// Notes when the activity must go. `arrival` is the arrival number of its record.
-pub(crate) fn note_expiry(
-    activity: &Activity,
-    arrival: u64,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(crate) fn note_expiry(activity: &Activity, arrival: u64, work: &mut Work<'_>) -> Result<()> {
     work.draft
         .put_key(Column::Holes, expiry_key(last_day(activity), arrival));
     work.draft.add_feature(Feature::Activities)
@@ -50,7 +46,7 @@ impl Ageing {
     }
 
     /// Destroys some of the activities whose last day is over.
-    pub(super) fn step(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(super) fn step(&mut self, work: &mut Work<'_>) -> Result<()> {
         let today = day_of(work.horizon());
         if self.day.replace(today) != Some(today) {
             self.next_key = Some(EXPIRIES.to_vec());
@@ -80,7 +76,7 @@ impl Ageing {
 }
 
 /// Destroys the activities of a record whose last day was before `today`; returns its number of statements.
-fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize, LedgerError> {
+fn destroy_in_record(arrival: u64, today: i64, work: &mut Work<'_>) -> Result<usize> {
     let Some(mut row) = work.draft.row::<LogRow>(&number_key(arrival))? else {
         return Ok(0);
     };
@@ -122,7 +118,7 @@ fn forget(
     subject: SubjectTag,
     (position, id): (Position, StatementId),
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let known = evidence_of(&work.draft, subject)?.unwrap_or_default();
     for row in &known.statements {
         if row.id == id || row.placed()?.statement.target() == Some(id) {

@@ -7,7 +7,7 @@ use interlock_record::{Span, StatementId, SubjectTag, Time};
 use interlock_rules::charter::day_of;
 
 use crate::ledger::rows::{CheckPage, CheckRow, LoanCheckRow, LoanRow, PackedLoanRow};
-use crate::ledger::{Column, LOAN_CHECKS, LedgerError, loan_key};
+use crate::ledger::{Column, LOAN_CHECKS, Result, loan_key};
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::rematch::TagPrefixes;
 use crate::replica::step::work::Work;
@@ -66,7 +66,7 @@ impl StoredChecks {
         (subject, id): (SubjectTag, StatementId),
         case_ref: Option<&str>,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.note_deleted(id, work.now);
         let mut rows = CheckRow::under(&work.draft, &subject.0)?;
         rows.extend(
@@ -95,7 +95,7 @@ impl StoredChecks {
         number: &str,
         subject: SubjectTag,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
         let reported = loan.map_or_default(|it| it.0.borrower_tags());
         let tags = if reported.contains(&subject) {
@@ -113,7 +113,7 @@ impl StoredChecks {
         number: &str,
         tag: SubjectTag,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.note_deleted(CheckRow::loan_id(&tag.0, number), work.now);
         for row in CheckRow::under(&work.draft, &tag.0)? {
             if row.is_drawdown() && row.case_ref == number {
@@ -135,7 +135,7 @@ impl StoredChecks {
     }
 
     /// Continues the daily scan. Readers ignore an expired check at once.
-    pub(super) fn expire(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    pub(super) fn expire(&mut self, work: &mut Work<'_>) -> Result<()> {
         let now = work.horizon();
         if !self.is_expiring() && self.day.replace(day_of(now)) != Some(day_of(now)) {
             self.next_tag = Some(Vec::new());
@@ -165,7 +165,7 @@ impl StoredChecks {
     }
 
     /// Destroys the summaries whose loans are gone, or have another borrower or grant date.
-    fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<(), LedgerError> {
+    fn expire_summaries(&mut self, work: &mut Work<'_>) -> Result<()> {
         let Some(from) = self.next_summary.take() else {
             return Ok(());
         };
@@ -182,11 +182,7 @@ impl StoredChecks {
 }
 
 /// Whether reports still name this borrower's loan. A correction can delete the activity of a loan that exists.
-pub(crate) fn is_reported(
-    number: &str,
-    tag: SubjectTag,
-    work: &Work<'_>,
-) -> Result<bool, LedgerError> {
+pub(crate) fn is_reported(number: &str, tag: SubjectTag, work: &Work<'_>) -> Result<bool> {
     let loan = work.draft.row::<PackedLoanRow>(&loan_key(number))?;
     Ok(loan.is_some_and(|row| row.0.borrower_tags().contains(&tag)))
 }
@@ -196,7 +192,7 @@ pub(crate) fn is_reported(
 pub(crate) fn forget_checks(
     applications: &[(SubjectTag, StatementId, Time)],
     work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for (subject, id, until) in applications {
         let mut rows = CheckRow::under(&work.draft, &subject.0)?;
         let mut summaries = LoanCheckRow::under(&work.draft, &subject.0)?;
@@ -230,11 +226,7 @@ pub(crate) fn forget_checks(
 }
 
 /// Gives a recent loan the summary of the check that most likely led to it.
-pub(super) fn link_check(
-    key: &[u8],
-    loan: &LoanRow,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(super) fn link_check(key: &[u8], loan: &LoanRow, work: &mut Work<'_>) -> Result<()> {
     let Some(best) = LoanCheckRow::of_best_check(&work.draft, key, loan, work.now)? else {
         return Ok(());
     };

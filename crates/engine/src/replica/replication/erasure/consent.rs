@@ -3,7 +3,7 @@
 use interlock_record::{Erase, EraseGround, MemberId, Statement, SubjectTag, Time};
 
 use crate::ledger::rows::RequestRow;
-use crate::ledger::{Column, Ledger, LedgerError, marker_key, row};
+use crate::ledger::{Column, Ledger, Result, marker_key, row};
 use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::{case_digest, history_digest};
 use crate::replica::step::work::Work;
@@ -30,7 +30,7 @@ impl WithdrawnConsent {
     }
 
     /// When consent was last withdrawn, in µs.
-    pub(crate) fn latest(&self, ledger: &dyn Ledger) -> Result<Option<i64>, LedgerError> {
+    pub(crate) fn latest(&self, ledger: &dyn Ledger) -> Result<Option<i64>> {
         let mut latest = None;
         for key in &self.0 {
             latest = latest.max(row::<RequestRow>(ledger, key)?.map(|it| it.time));
@@ -60,7 +60,7 @@ impl WithdrawnConsent {
         member: MemberId,
         signed_at: Time,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if erase.ground != EraseGround::ConsentWithdrawn {
             return Ok(());
         }

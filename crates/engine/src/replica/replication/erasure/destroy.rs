@@ -10,7 +10,7 @@ use interlock_record::{Entry, StatementId};
 
 use crate::ledger::rows::{IndexRow, JournalRow, LogRow, StoredRow};
 use crate::ledger::{
-    Column, Ledger, LedgerError, dispute_day_key, hole_key, index_key, number_key, number_of_key,
+    Column, Ledger, Result, dispute_day_key, hole_key, index_key, number_key, number_of_key,
 };
 use crate::replica::evidence::index::{Target, TargetKind};
 use crate::replica::replication::erasure::holes::close_any_hole;
@@ -22,11 +22,7 @@ use crate::replica::step::work::{ErasedStatement, Work};
 const ROWS_AT_ONCE: RangeInclusive<usize> = 4..=256;
 
 /// Destroys the content of a statement in the ledger, and queues what must be purged from the disk.
-pub(super) fn destroy(
-    id: StatementId,
-    target: &Target,
-    work: &mut Work<'_>,
-) -> Result<(), LedgerError> {
+pub(super) fn destroy(id: StatementId, target: &Target, work: &mut Work<'_>) -> Result<()> {
     destroy_key(id, work);
     let feed = target.feed();
     let position = target.position;
@@ -91,7 +87,7 @@ pub(super) fn destroy(
 }
 
 /// Removes a row if it exists. Needless tombstones would slow down every scan of the column.
-fn remove_existing(column: Column, key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerError> {
+fn remove_existing(column: Column, key: Vec<u8>, work: &mut Work<'_>) -> Result<()> {
     if work.draft.get(column, &key)?.is_some() {
         work.draft.remove(column, key);
     }
@@ -105,7 +101,7 @@ fn remove_journaled_subject(
     from: u64,
     is_hole: bool,
     work: &mut Work<'_>,
-) -> Result<Option<Vec<u8>>, LedgerError> {
+) -> Result<Option<Vec<u8>>> {
     // The entry is trimmed, or will be with the rest of its record's. A search would read the whole journal.
     if (1..=journal_floor(&work.draft)?.through).contains(&from) {
         return Ok(None);

@@ -9,7 +9,7 @@ use interlock_record::{
 use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::{AwaitedRow, ErasureRow, MissingContentRow};
-use crate::ledger::{Column, Ledger, LedgerError, hole_key, index_key};
+use crate::ledger::{Column, Ledger, Result, hole_key, index_key};
 use crate::replica::evidence::index::{Eligibility, put_target};
 use crate::replica::replication::erasure::aged::may_be_aged;
 use crate::replica::step::work::Work;
@@ -32,11 +32,7 @@ pub(crate) fn note_holes(arrival: u64, record: &VerifiedRecord, work: &mut Work<
 }
 
 /// The keys of a record's holes.
-pub(crate) fn holes_of(
-    feed: FeedId,
-    sequence: u64,
-    ledger: &dyn Ledger,
-) -> Result<Vec<Vec<u8>>, LedgerError> {
+pub(crate) fn holes_of(feed: FeedId, sequence: u64, ledger: &dyn Ledger) -> Result<Vec<Vec<u8>>> {
     let rows = ledger.prefix(Column::Holes, &index_key(feed, sequence))?;
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
@@ -48,7 +44,7 @@ pub(crate) fn close_hole(key: Vec<u8>, work: &mut Work<'_>) {
 }
 
 /// Closes a statement's hole, if it has one.
-pub(super) fn close_any_hole(key: Vec<u8>, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(super) fn close_any_hole(key: Vec<u8>, work: &mut Work<'_>) -> Result<()> {
     if work.draft.get(Column::Holes, &key)?.is_some() {
         close_hole(key, work);
     }
@@ -81,11 +77,7 @@ impl Witnesses {
 
 impl Hole {
     /// Whether it matters yet which groups lack the content.
-    pub(crate) fn may_be_destroyed(
-        &self,
-        charters: &Charters,
-        work: &Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    pub(crate) fn may_be_destroyed(&self, charters: &Charters, work: &Work<'_>) -> Result<bool> {
         Ok(witnesses_needed(self, charters, work)?.is_some())
     }
 
@@ -95,7 +87,7 @@ impl Hole {
         witnesses: Witnesses,
         charters: &Charters,
         work: &mut Work<'_>,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let id = self.id();
         let is_destroyed = witnesses.are_majority()
             && match witnesses_needed(self, charters, work)? {
@@ -128,11 +120,7 @@ enum Quorum {
 ///
 /// Old content may have been an activity, which is destroyed everywhere with age. And an issuer may
 /// erase a mistake at once, but without the content this node cannot tell whether a recall covered it.
-fn witnesses_needed(
-    hole: &Hole,
-    charters: &Charters,
-    work: &Work<'_>,
-) -> Result<Option<Quorum>, LedgerError> {
+fn witnesses_needed(hole: &Hole, charters: &Charters, work: &Work<'_>) -> Result<Option<Quorum>> {
     if may_be_aged(hole.record.1, work.horizon()) {
         return Ok(Some(Quorum::Majority));
     }

@@ -4,7 +4,7 @@
 use interlock_record::{Span, StatementId, Time};
 
 use crate::ledger::rows::{LoanRow, PackedLoanRow, StoredRow as _};
-use crate::ledger::{Column, LOANS, Ledger as _, LedgerError, end_of_prefix};
+use crate::ledger::{Column, LOANS, Ledger as _, Result, end_of_prefix};
 use crate::replica::replication::erasure::checks::link_check;
 use crate::replica::replication::erasure::queue::{destroy_key, purge};
 use crate::replica::step::rematch::TagPrefixes;
@@ -44,7 +44,7 @@ impl LoanExpiry {
         retention: Span,
         checked: &TagPrefixes,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let now = work.horizon();
         let is_due = |at: Time| now < at || now >= at.plus(SCAN_INTERVAL.min(retention));
         if self.next_key.is_none() && self.started_at.is_none_or(is_due) {

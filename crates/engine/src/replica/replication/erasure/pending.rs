@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use interlock_record::StatementId;
 
 use crate::ledger::rows::{CountersRow, ErasureRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, PENDING_ERASURES};
+use crate::ledger::{Column, Ledger, PENDING_ERASURES, Result};
 use crate::replica::step::work::Work;
 
 /// The most erasures that one step reads to rebuild the index.
@@ -23,7 +23,7 @@ pub(super) struct PendingErasures {
 }
 
 impl PendingErasures {
-    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let rows = ledger.prefix(Column::Meta, PENDING_ERASURES)?;
         let ids = rows.iter().map(|(key, _)| &key[PENDING_ERASURES.len()..]);
         let counters = CountersRow::read(ledger)?;
@@ -57,10 +57,7 @@ impl PendingErasures {
     }
 
     /// Continues to rebuild the index, if it is incomplete. Returns the statements that it lacked.
-    pub(super) fn index_more(
-        &mut self,
-        work: &mut Work<'_>,
-    ) -> Result<Vec<StatementId>, LedgerError> {
+    pub(super) fn index_more(&mut self, work: &mut Work<'_>) -> Result<Vec<StatementId>> {
         let mut found = Vec::new();
         if let Some(from) = self.next_key.take() {
             let mut rows =

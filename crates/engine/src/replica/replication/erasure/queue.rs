@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_record::StatementId;
 
 use crate::ledger::rows::{DestroyingRow, PurgeRow, PurgedColumnRow};
-use crate::ledger::{Column, EXPIRIES, LOANS, Ledger, LedgerError, MetaKey, PURGES, row};
+use crate::ledger::{Column, EXPIRIES, LOANS, Ledger, MetaKey, PURGES, Result, row};
 use crate::replica::step::interface::{Destruction, Effect};
 use crate::replica::step::work::Work;
 
@@ -22,20 +22,20 @@ const NUMBER_PREFIX_BYTES: usize = 7;
 /// The number of the last pending destruction, if there is one.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn destruction_begun(ledger: &dyn Ledger) -> Result<Option<u64>, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn destruction_begun(ledger: &dyn Ledger) -> Result<Option<u64>> {
     Ok(pending(ledger)?.map(|row| row.number))
 }
 
 /// Whether the ledger has an unfinished destruction that is in no queue.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn has_unqueued_destruction(ledger: &dyn Ledger) -> Result<bool, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn has_unqueued_destruction(ledger: &dyn Ledger) -> Result<bool> {
     Ok(pending(ledger)?.is_some_and(|row| !row.is_queued))
 }
 
-fn pending(ledger: &dyn Ledger) -> Result<Option<DestroyingRow>, LedgerError> {
+fn pending(ledger: &dyn Ledger) -> Result<Option<DestroyingRow>> {
     row(ledger, MetaKey::Destroying.bytes())
 }
 
@@ -50,7 +50,7 @@ pub(super) fn destroy_key(id: StatementId, work: &mut Work<'_>) {
 }
 
 /// Adds what a step has destroyed to the queue.
-pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<()> {
     let destruction = std::mem::take(&mut work.destruction);
     if destruction == Destruction::default() {
         return Ok(());
@@ -77,7 +77,7 @@ pub(crate) fn queue_destruction(work: &mut Work<'_>) -> Result<(), LedgerError> 
 }
 
 /// A destruction, and all before it, is done: clears the mark, unless a later one is pending.
-pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn destruction_done(number: u64, work: &mut Work<'_>) -> Result<()> {
     let key = MetaKey::Destroying.bytes().to_vec();
     match pending(&work.draft)? {
         Some(row) if row.number == number => work.draft.remove(Column::Meta, key),

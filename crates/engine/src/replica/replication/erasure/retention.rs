@@ -19,7 +19,7 @@ use interlock_rules::charter::{Charters, DAY_MICROS, Limits, day_of};
 
 use crate::ledger::rows::RetentionRow;
 use crate::ledger::{
-    Column, Ledger, LedgerError, end_of_prefix, feed_key, place_of_retained, retained_key,
+    Column, Ledger, Result, end_of_prefix, feed_key, place_of_retained, retained_key,
     retained_prefix, row,
 };
 use crate::replica::step::heads::{head_of, on_line, record_at, verified_at};
@@ -81,13 +81,8 @@ impl RetentionRound {
     /// Begins a round at the node that signs in `own`.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn begin(
-        ledger: &dyn Ledger,
-        charters: &Charters,
-        own: FeedId,
-        now: Time,
-    ) -> Result<Self, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn begin(ledger: &dyn Ledger, charters: &Charters, own: FeedId, now: Time) -> Result<Self> {
         let limits = charters.limits_at(now);
         let member = charters.newest().members.get(&own.member);
         let mut feeds = Vec::new();
@@ -126,13 +121,13 @@ impl RetentionRound {
     /// Checks about `most` further statements.
     ///
     /// # Errors
-    /// [`LedgerError`].
+    /// [`LedgerError`](crate::ledger::LedgerError).
     pub fn scan(
         &mut self,
         ledger: &dyn Ledger,
         charters: &Charters,
         most: usize,
-    ) -> Result<ExpiredStatements, LedgerError> {
+    ) -> Result<ExpiredStatements> {
         let Some(mut scan) = self.feeds.pop() else {
             return Ok(ExpiredStatements::default());
         };
@@ -200,12 +195,7 @@ impl Part<'_> {
     }
 
     /// Checks the statements in the index that are due, from the key `from` on.
-    fn check_due(
-        &mut self,
-        scan: &mut FeedScan,
-        from: &[u8],
-        most: usize,
-    ) -> Result<(), LedgerError> {
+    fn check_due(&mut self, scan: &mut FeedScan, from: &[u8], most: usize) -> Result<()> {
         let RetentionCheck {
             ledger,
             charters,
@@ -251,7 +241,7 @@ impl Part<'_> {
     }
 
     /// Scans the records after the mark that are old enough; returns whether there may be more.
-    fn scan_records(&mut self, scan: &mut FeedScan, most: usize) -> Result<bool, LedgerError> {
+    fn scan_records(&mut self, scan: &mut FeedScan, most: usize) -> Result<bool> {
         let mut checked = 0;
         while checked < most && self.has_room() {
             let sequence = scan.scanned() + 1;
@@ -271,11 +261,7 @@ impl Part<'_> {
     }
 
     /// Requests a statement's erasure if that is due. Returns the key that it needs in the index.
-    fn check(
-        &mut self,
-        record: &VerifiedRecord,
-        index: u32,
-    ) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn check(&mut self, record: &VerifiedRecord, index: u32) -> Result<Option<Vec<u8>>> {
         let header = record.header();
         let from = match self.check.statement(record, index)? {
             Verdict::Done => return Ok(None),
@@ -297,7 +283,7 @@ impl Part<'_> {
 }
 
 /// How many statements a feed has made on the day of `now`.
-fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64, LedgerError> {
+fn used_today(ledger: &dyn Ledger, feed: FeedId, now: Time) -> Result<u64> {
     let Some(head) = head_of(ledger, feed)? else {
         return Ok(0);
     };
@@ -326,7 +312,7 @@ fn room(limits: &Limits, used: u64, now: Time) -> u64 {
 }
 
 /// Stores the result of a part of a retention round.
-pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<()> {
     let key = feed_key(mark.feed);
     let (indexed, id) = mark.through;
     let stored = work.draft.row::<RetentionRow>(&key)?.unwrap_or_default();
@@ -351,7 +337,7 @@ pub(crate) fn advance_mark(mark: &RetentionMark, work: &mut Work<'_>) -> Result<
 }
 
 /// Moves a feed's mark back: its records from `from` on are no longer on this node's branch.
-pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Result<(), LedgerError> {
+pub(crate) fn rewind_mark(feed: FeedId, from: u64, work: &mut Work<'_>) -> Result<()> {
     let key = feed_key(feed);
     if let Some(row) = work.draft.row::<RetentionRow>(&key)? {
         let indexed = row.scanned().min(from.saturating_sub(1));

@@ -11,21 +11,21 @@ use interlock_rules::evidence::{PositionedStatement, assemble};
 use interlock_rules::timeline::{EvaluationContext, FlagScore, FlagStatus, explain};
 
 use crate::ledger::rows::ErasureRow;
-use crate::ledger::{Ledger, LedgerError, row};
+use crate::ledger::{Ledger, Result, row};
 use crate::replica::evidence::index::{subject_evidence, subject_of};
 
 /// The flags that `member` must erase first because they would count again, or for more, oldest first. A
 /// cure or dispute that is erased as an error is meant to lose its effect, so it has none.
 ///
 /// # Errors
-/// [`LedgerError`].
+/// [`LedgerError`](crate::ledger::LedgerError).
 pub fn flags_revived_by(
     ledger: &dyn Ledger,
     charters: &Charters,
     erase: &Erase,
     member: MemberId,
     now: Time,
-) -> Result<Vec<StatementId>, LedgerError> {
+) -> Result<Vec<StatementId>> {
     let Some(subject) = subject_of(ledger, erase.statement)? else {
         return Ok(Vec::new());
     };
@@ -97,11 +97,7 @@ fn is_revived(before: &FlagScore, after: &FlagScore) -> bool {
     is_live && (before.standing.has_ended() || weighs_more)
 }
 
-fn has_voted_to_erase(
-    ledger: &dyn Ledger,
-    member: MemberId,
-    id: StatementId,
-) -> Result<bool, LedgerError> {
+fn has_voted_to_erase(ledger: &dyn Ledger, member: MemberId, id: StatementId) -> Result<bool> {
     let erasure = row::<ErasureRow>(ledger, id.as_bytes())?.unwrap_or_default();
     Ok(erasure
         .erases

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_record::FeedId;
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::replication::forks::finality::NamedHeads;
 use crate::replica::replication::forks::links::{Links, RecordRef};
 
@@ -53,7 +53,7 @@ impl FeedBranches {
         links: &Links,
         feed: FeedId,
         named: NamedHeads,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let NamedHeads {
             mut line,
             others,

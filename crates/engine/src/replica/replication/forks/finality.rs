@@ -10,7 +10,7 @@ use interlock_rules::charter::Charters;
 use interlock_rules::finality::{NamedHeights, last_counted, needed, witnesses};
 
 use crate::ledger::rows::{SeenMark, SeenRow, StoredRow};
-use crate::ledger::{Column, Draft, Ledger, LedgerError, feed_key, feed_of_key, seen_key};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, Result, feed_key, feed_of_key, seen_key};
 use crate::replica::replication::forks::{FeedBranches, Forks, RecordRef};
 use crate::replica::step::heads::{Heads, on_line, verified_at};
 use crate::replica::step::work::Work;
@@ -36,10 +36,7 @@ pub(crate) struct Finality {
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn final_heights(
-    ledger: &dyn Ledger,
-    charters: &Charters,
-) -> Result<BTreeMap<FeedId, u64>, LedgerError> {
+pub fn final_heights(ledger: &dyn Ledger, charters: &Charters) -> Result<BTreeMap<FeedId, u64>> {
     let (heads, voids) = Heads::read(ledger)?;
     Ok(Forks::read(ledger, charters, &heads, voids)?
         .finality
@@ -86,7 +83,7 @@ fn read_named_heads(
     charters: &Charters,
     forks: &Forks,
     feed: FeedId,
-) -> Result<NamedHeads, LedgerError> {
+) -> Result<NamedHeads> {
     let newest = charters.newest();
     let mut named = NamedHeads {
         needed: needed(newest, feed),
@@ -132,7 +129,7 @@ impl Forks {
         ledger: &dyn Ledger,
         charters: &Charters,
         heads: &Heads,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         self.finality.height_rose = true;
         for (feed, head) in heads.all() {
             let named = read_named_heads(ledger, charters, self, *feed)?;
@@ -174,7 +171,7 @@ impl Forks {
         charters: &Charters,
         heads: &Heads,
         draft: &Draft<'_>,
-    ) -> Result<FeedBranches, LedgerError> {
+    ) -> Result<FeedBranches> {
         let named = read_named_heads(draft, charters, self, feed)?;
         self.cache_line(charters, feed, &named);
         let head = heads.sequence(feed);
@@ -206,7 +203,7 @@ impl Forks {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<BTreeSet<FeedId>, LedgerError> {
+    ) -> Result<BTreeSet<FeedId>> {
         let mut named = BTreeSet::new();
         for (key, value) in work.draft.all(Column::Seen)? {
             let Some(feed) = feed_of_key(&key) else {
@@ -254,7 +251,7 @@ impl Forks {
         source: FeedId,
         source_sequence: u64,
         (heads, work): (&Heads, &mut Work<'_>),
-    ) -> Result<SeenOrder, LedgerError> {
+    ) -> Result<SeenOrder> {
         let key = seen_key(head.feed, source.member);
         let row = work.draft.row::<SeenRow>(&key)?.unwrap_or_default();
         let own = |mark: &&SeenMark| mark.source == source.number.0;
@@ -320,7 +317,7 @@ impl Forks {
 }
 
 /// Whether a named head is on this node's line. Nearly always it is the feed's last record.
-fn is_on_line(head: &SeenHead, heads: &Heads, work: &Work<'_>) -> Result<bool, LedgerError> {
+fn is_on_line(head: &SeenHead, heads: &Heads, work: &Work<'_>) -> Result<bool> {
     let SeenHead { feed, sequence, id } = *head;
     match heads.get(feed) {
         Some(last) if last.sequence == sequence => Ok(last.id == Some(id)),

@@ -3,7 +3,7 @@
 use interlock_record::{FeedHead, FeedId, RecordId, leaf_hash};
 
 use crate::ledger::rows::{BranchRow, IndexRow, LogRow};
-use crate::ledger::{Column, Ledger, LedgerError, branch_key, index_key, number_key, row};
+use crate::ledger::{Column, Ledger, LedgerError, Result, branch_key, index_key, number_key, row};
 use crate::replica::step::heads::{on_line, record_at, verified_at};
 
 /// Reads a record of any branch.
@@ -12,7 +12,7 @@ pub(crate) fn branch_record(
     feed: FeedId,
     sequence: u64,
     id: RecordId,
-) -> Result<Option<LogRow>, LedgerError> {
+) -> Result<Option<LogRow>> {
     if on_line(ledger, feed, sequence, id)? {
         return record_at(ledger, feed, sequence);
     }
@@ -28,7 +28,7 @@ fn lineage(
     ledger: &dyn Ledger,
     feed: FeedId,
     head: (u64, RecordId),
-) -> Result<Option<Vec<(u64, RecordId)>>, LedgerError> {
+) -> Result<Option<Vec<(u64, RecordId)>>> {
     let mut steps = Vec::new();
     let (mut sequence, mut id) = head;
     while !on_line(ledger, feed, sequence, id)? {
@@ -67,7 +67,7 @@ impl BranchReader {
         feed: FeedId,
         (first, last): (u64, u64),
         head: Option<RecordId>,
-    ) -> Result<Self, LedgerError> {
+    ) -> Result<Self> {
         let off_line = match head {
             None => Some(Vec::new()),
             Some(head) => lineage(ledger, feed, (last, head))?,
@@ -97,7 +97,7 @@ impl BranchReader {
     ///
     /// # Errors
     /// [`LedgerError`].
-    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<LogRow>, LedgerError> {
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<LogRow>> {
         if self.next <= self.last {
             let row = record_at(ledger, self.feed, self.next)?;
             self.next += 1;
@@ -116,11 +116,7 @@ impl BranchReader {
 }
 
 /// The feed's head as of record `sequence` of this node's line.
-pub(crate) fn head_at(
-    ledger: &dyn Ledger,
-    feed: FeedId,
-    sequence: u64,
-) -> Result<FeedHead, LedgerError> {
+pub(crate) fn head_at(ledger: &dyn Ledger, feed: FeedId, sequence: u64) -> Result<FeedHead> {
     let mut head = FeedHead::default();
     for at in 1..=sequence {
         let Some(index) = row::<IndexRow>(ledger, &index_key(feed, at))? else {

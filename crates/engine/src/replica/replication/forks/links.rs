@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use interlock_record::{FeedId, Header, RecordId};
 
 use crate::ledger::rows::{BranchRow, LogRow, StoredRow as _};
-use crate::ledger::{Column, Ledger, LedgerError, feed_of_key, number_key, row, sequence_of_key};
+use crate::ledger::{Column, Ledger, Result, feed_of_key, number_key, row, sequence_of_key};
 use crate::replica::step::heads::on_line;
 
 /// A record by its sequence number and id.
@@ -29,7 +29,7 @@ pub(crate) enum Lineage {
 }
 
 impl Links {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let mut links = Self::default();
         for (key, value) in ledger.all(Column::Branches)? {
             let id = key
@@ -80,7 +80,7 @@ impl Links {
         ledger: &dyn Ledger,
         feed: FeedId,
         place: RecordRef,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         if place.0 == 0 {
             return Ok(true);
         }
@@ -93,7 +93,7 @@ impl Links {
         ledger: &dyn Ledger,
         feed: FeedId,
         head: RecordRef,
-    ) -> Result<Lineage, LedgerError> {
+    ) -> Result<Lineage> {
         let mut steps = Vec::new();
         let mut at = head;
         while !self.is_on_line(ledger, feed, at)? {

@@ -5,7 +5,7 @@ use interlock_record::{FeedId, MemberId, Statement, Time};
 use interlock_rules::charter::Charters;
 
 use crate::ledger::rows::SeenRow;
-use crate::ledger::{Ledger, LedgerError, row, seen_key};
+use crate::ledger::{Ledger, Result, row, seen_key};
 use crate::replica::step::heads::{Heads, verified_at};
 
 /// A feed with more unnamed records is named without reading them, which is harmless.
@@ -18,7 +18,7 @@ pub(crate) fn unnamed_feeds(
     charters: &Charters,
     heads: &Heads,
     member: MemberId,
-) -> Result<Vec<(FeedId, Time)>, LedgerError> {
+) -> Result<Vec<(FeedId, Time)>> {
     let mut unnamed = Vec::new();
     for (feed, head) in heads.all().iter().filter(|(feed, _)| feed.member != member) {
         let seen = row::<SeenRow>(ledger, &seen_key(*feed, member))?.unwrap_or_default();

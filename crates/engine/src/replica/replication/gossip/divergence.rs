@@ -6,7 +6,7 @@
 use interlock_record::{FeedId, MemberId, Span, Time};
 
 use crate::ledger::rows::IndexRow;
-use crate::ledger::{LedgerError, index_key};
+use crate::ledger::{Result, index_key};
 use crate::replica::replication::forks::ForkPoint;
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::step::heads::Heads;
@@ -140,11 +140,7 @@ impl Gossip {
 
     /// Restarts the search for every peer after this node has switched to another branch of the
     /// feed.
-    pub(crate) fn restart_searches(
-        &mut self,
-        feed: FeedId,
-        work: &Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn restart_searches(&mut self, feed: FeedId, work: &Work<'_>) -> Result<()> {
         // The new branch may be shorter, so that the peers' unchanged claims are now ahead of it.
         // The next pull check forgets this if none is.
         self.behind_since.entry(feed).or_insert(work.now);
@@ -156,12 +152,7 @@ impl Gossip {
     }
 
     /// Restarts the search for one peer, from the head that it announced last.
-    fn restart_search(
-        &mut self,
-        peer: MemberId,
-        feed: FeedId,
-        work: &Work<'_>,
-    ) -> Result<(), LedgerError> {
+    fn restart_search(&mut self, peer: MemberId, feed: FeedId, work: &Work<'_>) -> Result<()> {
         self.divergences.remove(&(feed, peer));
         let claim = self
             .peers
@@ -179,11 +170,7 @@ impl Gossip {
     }
 
     /// Restarts searches whose results are too old.
-    pub(crate) fn restart_old_searches(
-        &mut self,
-        heads: &Heads,
-        work: &Work<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(crate) fn restart_old_searches(&mut self, heads: &Heads, work: &Work<'_>) -> Result<()> {
         let is_old = |(feed, peer): &(FeedId, MemberId), divergence: &Divergence| {
             let Some(at) = divergence.found_at else {
                 return false;

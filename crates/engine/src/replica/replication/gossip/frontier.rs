@@ -10,7 +10,7 @@ use interlock_rules::charter::Charters;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
 use crate::ledger::rows::{ForkRow, IndexRow, StoredRow};
-use crate::ledger::{Column, Ledger, LedgerError, index_key};
+use crate::ledger::{Column, Ledger, Result, index_key};
 use crate::replica::replication::gossip::Gossip;
 use crate::replica::replication::gossip::own_feed::signed_heads_of;
 use crate::replica::step::heads::Heads;
@@ -26,7 +26,7 @@ impl Gossip {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         if let Some(state) = self.peers.get_mut(&peer) {
             state.dialled = true;
             self.next_pull_check = None;
@@ -80,7 +80,7 @@ impl Gossip {
         charters: &Charters,
         heads: &Heads,
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let checks_level = self.is_level_check_due(from, work.now);
         if claims.is_empty() && extent == FrontierCompleteness::Changes {
             // Most announcements are heartbeats without heads.
@@ -148,7 +148,7 @@ impl Gossip {
 }
 
 /// Every known proof of equivocation.
-fn fork_proofs(work: &Work<'_>) -> Result<Vec<Arc<Vec<u8>>>, LedgerError> {
+fn fork_proofs(work: &Work<'_>) -> Result<Vec<Arc<Vec<u8>>>> {
     let rows = work.draft.all(Column::Forks)?;
     rows.iter()
         .map(|(_, value)| Ok(Arc::new(ForkRow::decode(value)?.proof)))

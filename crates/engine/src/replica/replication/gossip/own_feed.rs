@@ -8,7 +8,7 @@ use interlock_record::{FeedId, MemberId, SignedHeader, Span, Time, VerifiedHeade
 use interlock_rules::charter::Charters;
 use interlock_types::claims::{CharterClaim, FrontierCompleteness, HeadClaim};
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::replication::gossip::{Gossip, HEARTBEAT};
 use crate::replica::step::heads::{Heads, record_at};
 use crate::replica::step::interface::Effect;
@@ -40,7 +40,7 @@ impl Gossip {
         (claims, extent): (&[HeadClaim], FrontierCompleteness),
         (charters, heads): (&Charters, &Heads),
         work: &mut Work<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let lacks = |feed: FeedId, sequence: u64| {
             let claim = claims.iter().find(|claim| claim.feed == feed);
             claim.map_or(extent == FrontierCompleteness::Complete, |claim| {
@@ -119,7 +119,7 @@ pub(super) fn signed_heads_of(
     charters: &Charters,
     heads: &Heads,
     ledger: &dyn Ledger,
-) -> Result<BTreeMap<FeedId, SignedHeader>, LedgerError> {
+) -> Result<BTreeMap<FeedId, SignedHeader>> {
     let mut signed = BTreeMap::new();
     for (feed, sequence) in feeds_of(member, heads) {
         if charters

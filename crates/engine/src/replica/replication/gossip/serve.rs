@@ -5,7 +5,7 @@ use interlock_record::{Entry, SignedRecord};
 use interlock_types::claims::{MissingContent, PullRange, RequestedRange};
 
 use crate::ledger::rows::IndexRow;
-use crate::ledger::{Ledger, LedgerError, index_key, row};
+use crate::ledger::{Ledger, Result, index_key, row};
 use crate::replica::replication::forks::BranchReader;
 use crate::replica::step::heads::record_at;
 use crate::replica::step::interface::BatchLimits;
@@ -67,8 +67,8 @@ impl PullReader {
     /// The next record, encoded; `None` at the end.
     ///
     /// # Errors
-    /// [`LedgerError`].
-    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<Vec<u8>>, LedgerError> {
+    /// [`LedgerError`](crate::ledger::LedgerError).
+    pub fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<Vec<u8>>> {
         loop {
             if let Some(reader) = &mut self.current
                 && let Some(record) = reader.next(ledger)?
@@ -106,7 +106,7 @@ impl PullReader {
 }
 
 impl RangeReader {
-    fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn next(&mut self, ledger: &dyn Ledger) -> Result<Option<Vec<u8>>> {
         let (range, missing, next) = match self {
             Self::Whole(reader) => return Ok(reader.next(ledger)?.map(|row| row.record)),
             Self::Content {

@@ -21,7 +21,7 @@ use interlock_record::{MemberId, Span, Time};
 use interlock_types::clock::ClockProblem;
 
 use crate::ledger::rows::{ClockRow, CountersRow, JournalFloorRow, JournalRow, JumpRow};
-use crate::ledger::{Ledger, LedgerError, MetaKey, number_key, row};
+use crate::ledger::{Ledger, MetaKey, Result, number_key, row};
 use compare::PeerSamples;
 use confirm::Witnesses;
 use jump::JUMP;
@@ -108,7 +108,7 @@ pub(crate) struct StepTime {
 }
 
 impl ClockCheck {
-    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger) -> Result<Self> {
         let counters = CountersRow::read(ledger)?;
         let last = row::<JournalRow>(ledger, &number_key(counters.journal))?;
         let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;

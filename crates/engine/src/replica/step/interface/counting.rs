@@ -5,7 +5,7 @@ use std::fmt;
 
 use interlock_record::{SubjectTag, Time};
 
-use crate::ledger::{Ledger, LedgerError};
+use crate::ledger::{Ledger, Result};
 use crate::replica::step::interface::writes::{EffectSummary, WriteRequest};
 
 /// What happens if a write's effect is too large to count in one step.
@@ -32,7 +32,7 @@ pub struct EffectCount {
 /// Applies a write to a snapshot of the ledger at the given time, and discards the changes. After each
 /// batch, it asks the last argument whether it may continue.
 pub type EffectCountJob = Box<
-    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<EffectCountMode, LedgerError>
+    dyn FnOnce(&dyn Ledger, Time, &mut dyn FnMut() -> bool) -> Result<EffectCountMode>
         + Send
         + Sync,
 >;

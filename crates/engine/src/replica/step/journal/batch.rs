@@ -8,7 +8,7 @@ use prost::Message as _;
 use super::event::BATCH;
 use super::{JournalEvent, LocalEvent};
 use crate::ledger::rows::{JournalRow, StoredRow};
-use crate::ledger::{Column, Ledger, LedgerError, number_key, number_of_key};
+use crate::ledger::{Column, Ledger, LedgerError, Result, number_key, number_of_key};
 
 /// The most entries in one row. A reader decodes all of them to find one.
 pub(super) const MAX_BATCHED_ENTRIES: u64 = 32;
@@ -45,7 +45,7 @@ impl JournalRow {
     }
 
     /// The entries of a batch whose key is `last`, with their numbers. Any other row is returned as it is.
-    pub(super) fn unbatched(self, last: u64) -> Result<Vec<(u64, Self)>, LedgerError> {
+    pub(super) fn unbatched(self, last: u64) -> Result<Vec<(u64, Self)>> {
         if self.kind != BATCH {
             return Ok(vec![(last, self)]);
         }
@@ -64,7 +64,7 @@ impl JournalRow {
 ///
 /// # Errors
 /// [`LedgerError`].
-pub fn journal_row(ledger: &dyn Ledger, entry: u64) -> Result<Option<JournalRow>, LedgerError> {
+pub fn journal_row(ledger: &dyn Ledger, entry: u64) -> Result<Option<JournalRow>> {
     let Some((key, value)) = ledger
         .range_from(Column::Journal, &number_key(entry), 1)?
         .pop()

@@ -4,7 +4,7 @@ use interlock_record::{FeedId, Time};
 
 use super::{JournalEntry, JournalEvent};
 use crate::ledger::rows::{FeedPlaceRow, JournalFloorRow, JournalRow, JournaledStateRow};
-use crate::ledger::{Ledger, LedgerError, MetaKey, feed_key, feed_of_key, row};
+use crate::ledger::{Ledger, MetaKey, Result, feed_key, feed_of_key, row};
 
 /// What retention has removed from the start of the journal.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -18,8 +18,8 @@ pub struct JournalFloor {
 /// Where the journal begins. It may have moved on by the time the caller reads entries.
 ///
 /// # Errors
-/// [`LedgerError`].
-pub fn journal_floor(ledger: &dyn Ledger) -> Result<JournalFloor, LedgerError> {
+/// [`LedgerError`](crate::ledger::LedgerError).
+pub fn journal_floor(ledger: &dyn Ledger) -> Result<JournalFloor> {
     let floor = row::<JournalFloorRow>(ledger, MetaKey::JournalFloor.bytes())?;
     Ok(floor.map_or_default(|floor| JournalFloor {
         through: floor.through,

@@ -20,7 +20,7 @@ use interlock_record::{
 };
 
 use crate::ledger::rows::{JournalRow, LogRow, StoredRow as _, WrongfulRow};
-use crate::ledger::{Column, Draft, Ledger, LedgerError, number_key, number_of_key, row};
+use crate::ledger::{Column, Draft, Ledger, LedgerError, Result, number_key, number_of_key, row};
 use crate::replica::step::journal::batch::MAX_BATCHED_ENTRIES;
 use crate::replica::step::journal::event::{BATCH, INERT, STATEMENT, kind_of};
 
@@ -61,7 +61,7 @@ pub fn read_journal(
     from: u64,
     most: usize,
     filter: EntryFilter,
-) -> Result<JournalPage, LedgerError> {
+) -> Result<JournalPage> {
     let mut page = JournalPage::default();
     let mut reader = StatementReader { ledger, last: None };
     let from = from + u64::from(mutated(Mutant::CursorOffByOne) && from > 1);
@@ -124,7 +124,7 @@ pub fn read_retained_journal(
     mut from: u64,
     most: usize,
     filter: EntryFilter,
-) -> Result<JournalPage, LedgerError> {
+) -> Result<JournalPage> {
     loop {
         match read_journal(ledger, from, most, filter) {
             Err(LedgerError::JournalTrimmed { first }) => from = first,
@@ -176,12 +176,7 @@ struct StatementReader<'a> {
 
 impl StatementReader<'_> {
     /// Entry `number` of the row with the key `last`.
-    fn statement(
-        &mut self,
-        number: u64,
-        last: u64,
-        row: &JournalRow,
-    ) -> Result<JournalEntry, LedgerError> {
+    fn statement(&mut self, number: u64, last: u64, row: &JournalRow) -> Result<JournalEntry> {
         let corrupt = || LedgerError::corrupt(Column::Journal, format!("entry {number}"));
 
         let index = u64::from(row.index) + number - row.first(last);
@@ -229,7 +224,7 @@ impl StatementReader<'_> {
         })
     }
 
-    fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>, LedgerError> {
+    fn record(&mut self, arrival: u64) -> Result<Option<&VerifiedRecord>> {
         if self.last.as_ref().is_none_or(|(of, _)| *of != arrival) {
             let log = row::<LogRow>(self.ledger, &number_key(arrival))?;
             let record = log.map(|log| log.verified()).transpose()?;

@@ -8,7 +8,7 @@ use interlock_record::{Measure, Severity};
 use interlock_types::loans::LoanState;
 
 use super::Planner;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::ledger::rows::measure;
 use crate::local::Profile;
 use crate::replica::evidence::known::History;
@@ -17,11 +17,7 @@ use crate::replica::member::loans::merge::{MergedLoan, time};
 
 impl Planner<'_> {
     /// Decides which applied measure the flag of a newly reported state gets.
-    pub(super) fn ignore_echo(
-        &self,
-        loan: &mut MergedLoan,
-        history: &History<'_>,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn ignore_echo(&self, loan: &mut MergedLoan, history: &History<'_>) -> Result<()> {
         let state = &loan.row.latest;
         let is_new = loan.changes.reported.contains(&state.as_of) && *state != loan.stored.latest;
         if !is_new || !loan.is_current() {

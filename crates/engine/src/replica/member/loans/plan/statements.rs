@@ -3,7 +3,7 @@
 use interlock_record::{Reason, Span, Statement};
 
 use super::Planner;
-use crate::ledger::LedgerError;
+use crate::ledger::Result;
 use crate::replica::evidence::known::History;
 use crate::replica::member::loans::derive::Derived;
 use crate::replica::member::loans::easing::FlagTrend;
@@ -23,7 +23,7 @@ impl Planner<'_> {
         loan: &mut MergedLoan,
         accepted: &[(usize, Merged)],
         history: &History<'_>,
-    ) -> Result<(Derived, Option<Statement>), LedgerError> {
+    ) -> Result<(Derived, Option<Statement>)> {
         if accepted.is_empty() {
             return Ok((Derived::default(), None));
         }
@@ -69,7 +69,7 @@ impl Planner<'_> {
         loan: &mut MergedLoan,
         accepted: &[(usize, Merged)],
         history: &History<'_>,
-    ) -> Result<ResentReports, LedgerError> {
+    ) -> Result<ResentReports> {
         if self.undo.is_some() {
             loan.claim_returned(history)?;
             return Ok(ResentReports::default());
@@ -108,11 +108,7 @@ impl Planner<'_> {
     }
 
     /// Warns if the counter will not count the loan, because its entry was erased or closed.
-    fn add_counter_caveats(
-        &self,
-        loan: &mut MergedLoan,
-        derived: &mut Derived,
-    ) -> Result<(), LedgerError> {
+    fn add_counter_caveats(&self, loan: &mut MergedLoan, derived: &mut Derived) -> Result<()> {
         let erased = loan.follow_erasure(self.reader.ledger)?;
         if erased.is_some() && derived.current.caveat == Some(LoanCaveat::NotCounted) {
             derived.current.caveat = None;
@@ -209,7 +205,7 @@ fn restrict_to_trustee(
     loan: &MergedLoan,
     history: &History<'_>,
     derived: &mut Derived,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     derived.statements = history.trustee_withdrawals(&derived.statements);
     derived.past.flags.clear();
 

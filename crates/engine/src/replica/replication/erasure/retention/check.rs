@@ -8,7 +8,7 @@ use interlock_rules::charter::{Charters, DAY_MICROS, Limits, day_of};
 use interlock_rules::timeline::{EvaluationContext, explain, planned_end};
 
 use crate::ledger::rows::{ErasureRow, MissingContentRow};
-use crate::ledger::{Ledger, LedgerError, hole_key, row};
+use crate::ledger::{Ledger, Result, hole_key, row};
 use crate::replica::evidence::index::{Eligibility, Ineligible, subject_evidence, subject_of};
 use crate::replica::replication::erasure::revival::{flag_accounts, flags_revived_by};
 
@@ -67,11 +67,7 @@ pub(super) struct RetentionCheck<'a> {
 }
 
 impl RetentionCheck<'_> {
-    pub(super) fn statement(
-        &self,
-        record: &VerifiedRecord,
-        index: u32,
-    ) -> Result<Verdict, LedgerError> {
+    pub(super) fn statement(&self, record: &VerifiedRecord, index: u32) -> Result<Verdict> {
         let header = record.header();
         let next_round = Verdict::Retained(header.time);
         let Some(entry) = record.signed().body.get(index as usize) else {
@@ -139,7 +135,7 @@ impl RetentionCheck<'_> {
     }
 
     /// Whether the statement's issuer has already requested its erasure.
-    fn is_requested(&self, id: StatementId, record: &VerifiedRecord) -> Result<bool, LedgerError> {
+    fn is_requested(&self, id: StatementId, record: &VerifiedRecord) -> Result<bool> {
         let Some(erasure) = row::<ErasureRow>(self.ledger, id.as_bytes())? else {
             return Ok(false);
         };
@@ -167,7 +163,7 @@ impl RetentionCheck<'_> {
 
     /// Whether erasing the subject's due cures and disputes would bring back a flag that is still kept. They are
     /// judged together, because either of two cures is dispensable while the other remains.
-    fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool, LedgerError> {
+    fn has_relieved_flag(&self, subject: SubjectTag) -> Result<bool> {
         let mut statements = subject_evidence(self.ledger, self.charters, subject)?.statements;
         let before = flag_accounts(self.charters, &statements, self.cutoffs.ended_by);
         statements.retain(|it| {
@@ -181,7 +177,7 @@ impl RetentionCheck<'_> {
     }
 
     /// When a flag ends, unless it had ended by the cutoff.
-    fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>, LedgerError> {
+    fn later_end(&self, id: StatementId, subject: SubjectTag) -> Result<Option<Time>> {
         let known = subject_evidence(self.ledger, self.charters, subject)?;
         let Some(index) = known.ids.flags.iter().position(|flag| *flag == id) else {
             // The flag does not count, and never will again. If it is inert, it cannot be erased.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use anyhow::Result;
 use interlock_client::Client;
 use interlock_record::{ConsortiumId, Digest};
 use interlock_rules::charter::{Charter, Charters, SignedCharter, Signers, file};
@@ -37,7 +38,7 @@ impl Chain {
     ///
     /// # Errors
     /// When the node is unavailable, or its charters do not verify.
-    pub async fn fetch(node: &Client) -> anyhow::Result<Self> {
+    pub async fn fetch(node: &Client) -> Result<Self> {
         let name = format!("the charters of the node at {}", node.address());
         Self::verify(&name, node.charters().await?)
     }
@@ -46,7 +47,7 @@ impl Chain {
     ///
     /// # Errors
     /// When it is malformed, or as [`Self::verify`].
-    pub fn parse(name: &str, text: &str) -> anyhow::Result<Self> {
+    pub fn parse(name: &str, text: &str) -> Result<Self> {
         let (first, later) = file::read(name, text)?;
         let first = SignedCharter {
             document: first.text,
@@ -59,7 +60,7 @@ impl Chain {
     ///
     /// # Errors
     /// When there is none, or one does not follow from those before it.
-    pub fn verify(name: &str, signed: Vec<SignedCharter>) -> anyhow::Result<Self> {
+    pub fn verify(name: &str, signed: Vec<SignedCharter>) -> Result<Self> {
         let first = signed
             .first()
             .ok_or_else(|| Failure::bad_input(format!("{name}: expected at least one charter")))?;
@@ -100,7 +101,7 @@ impl Chain {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub fn write_charters(path: &Path, charters: &[SignedCharter]) -> anyhow::Result<()> {
+pub fn write_charters(path: &Path, charters: &[SignedCharter]) -> Result<()> {
     let text = serde_json::to_string_pretty(&file::ChainFile::of(charters))?;
     write_public(path, &format!("{text}\n"))
 }
@@ -110,7 +111,7 @@ impl CharterFile {
     ///
     /// # Errors
     /// When it cannot be read, is none of these, or does not verify.
-    pub fn read(path: &Path) -> anyhow::Result<Self> {
+    pub fn read(path: &Path) -> Result<Self> {
         let name = path.display().to_string();
         let text = read_text(path)?;
         if !text.trim_start().starts_with('{') || DraftFile::has_chain(&text) {

@@ -5,7 +5,7 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt as _, lchown};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_files::directory_of;
 use interlock_node::custody::peppers::PepperKey;
 use nix::unistd::geteuid;
@@ -23,10 +23,7 @@ pub(crate) fn relative_to(config: &Path, path: &Path) -> String {
 }
 
 /// Sets `pepper` in a configuration file to these files, by epoch.
-pub(crate) fn set_peppers(
-    config: &Path,
-    files: &BTreeMap<PepperKey, PathBuf>,
-) -> anyhow::Result<()> {
+pub(crate) fn set_peppers(config: &Path, files: &BTreeMap<PepperKey, PathBuf>) -> Result<()> {
     let mut names = InlineTable::new();
     for (epoch, file) in files {
         names.insert(epoch.to_string(), relative_to(config, file).into());
@@ -53,8 +50,8 @@ pub(crate) fn set(table: &mut Table, key: &str, item: impl Into<Item>) {
 pub(crate) fn replace(
     path: &Path,
     like: &Path,
-    write: impl FnOnce(&Path) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
+    write: impl FnOnce(&Path) -> Result<()>,
+) -> Result<()> {
     replace_owned_like(path, like, |new| {
         write(new)?;
         Ok(fs::set_permissions(new, like.metadata()?.permissions())?)
@@ -65,8 +62,8 @@ pub(crate) fn replace(
 pub(crate) fn replace_owned_like(
     path: &Path,
     like: &Path,
-    write: impl FnOnce(&Path) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
+    write: impl FnOnce(&Path) -> Result<()>,
+) -> Result<()> {
     let replaced = interlock_files::replace_with(path, |new| {
         write(new)?;
         if geteuid().is_root() {

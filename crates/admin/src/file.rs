@@ -6,6 +6,7 @@ use std::io::{self, BufRead as _, BufReader, Read, Seek as _};
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
+use anyhow::Result;
 use flate2::read::MultiGzDecoder;
 use interlock_files::{MAX_DOCUMENT_BYTES, read_stream};
 use interlock_record::{Country, saturating_u32};
@@ -22,7 +23,7 @@ const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 ///
 /// # Errors
 /// When the file cannot be read or is too large.
-pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
+pub fn read_bytes(path: &Path) -> Result<Vec<u8>> {
     read_bytes_within(path, MAX_BYTES)
 }
 
@@ -30,7 +31,7 @@ pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
 ///
 /// # Errors
 /// When the file cannot be read or is too large.
-pub fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
+pub fn read_bytes_within(path: &Path, limit: u64) -> Result<Vec<u8>> {
     read_unzipped(path, limit).map_err(|error| unreadable(path, &error, limit))
 }
 
@@ -39,7 +40,7 @@ pub fn read_bytes_within(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
 ///
 /// # Errors
 /// When the file cannot be read, is too large or is not text.
-pub fn read_text(path: &Path) -> anyhow::Result<String> {
+pub fn read_text(path: &Path) -> Result<String> {
     decode_text(path, &read_bytes_within(path, MAX_DOCUMENT_BYTES)?)
 }
 
@@ -47,7 +48,7 @@ pub fn read_text(path: &Path) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// When the file cannot be read, is too large or is not text.
-pub fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
+pub fn read_evidence_text(path: &Path) -> Result<String> {
     decode_text(path, &read_bytes(path)?)
 }
 
@@ -55,7 +56,7 @@ pub fn read_evidence_text(path: &Path) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// As [`read_text`] and [`within_toml_limits`].
-pub fn read_toml_text(path: &Path) -> anyhow::Result<String> {
+pub fn read_toml_text(path: &Path) -> Result<String> {
     within_toml_limits(path, read_text(path)?)
 }
 
@@ -63,7 +64,7 @@ pub fn read_toml_text(path: &Path) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// When it exceeds a limit of the parser.
-pub fn within_toml_limits(path: &Path, text: String) -> anyhow::Result<String> {
+pub fn within_toml_limits(path: &Path, text: String) -> Result<String> {
     check_toml_limits(&path.display().to_string(), &text)?;
     Ok(text)
 }
@@ -72,7 +73,7 @@ pub fn within_toml_limits(path: &Path, text: String) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// When the file cannot be read, is too large or is not text.
-pub fn read_policy_text(path: &Path) -> anyhow::Result<String> {
+pub fn read_policy_text(path: &Path) -> Result<String> {
     read_text_within(path, MAX_POLICY_BYTES)
 }
 
@@ -80,7 +81,7 @@ pub fn read_policy_text(path: &Path) -> anyhow::Result<String> {
 ///
 /// # Errors
 /// When the file cannot be read, is too large or is not text.
-pub fn read_text_within(path: &Path, limit: usize) -> anyhow::Result<String> {
+pub fn read_text_within(path: &Path, limit: usize) -> Result<String> {
     let limit = limit as u64;
     // UTF-16 and GB18030 need up to twice as many bytes, and four for a byte-order mark.
     let bytes =
@@ -135,7 +136,7 @@ fn open_pipe(pipe: impl Read + 'static) -> io::Result<(Box<dyn Read>, u64)> {
     }
 }
 
-fn decode_text(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
+fn decode_text(path: &Path, bytes: &[u8]) -> Result<String> {
     // Documents are read before a node could be asked for its country.
     Ok(decode(bytes, Country::default()).map_err(|error| {
         FileError::new(
@@ -165,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_limit_of_a_text_is_the_same_in_every_encoding() -> anyhow::Result<()> {
+    fn the_limit_of_a_text_is_the_same_in_every_encoding() -> Result<()> {
         let file = tempfile::NamedTempFile::new()?;
         let text = "version = 1\n";
         let utf_16 = [0xfeff]

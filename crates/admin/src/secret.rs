@@ -6,7 +6,7 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_files::{directory_of, sync_parent};
 use interlock_node::custody::SecretAccess;
 use interlock_node::custody::key_file::{EncryptedKey, KdfCost, KeyFile};
@@ -41,7 +41,7 @@ pub fn read_seed(
     path: &Path,
     passphrase: PassphraseConfig,
     access: SecretAccess,
-) -> anyhow::Result<Secret> {
+) -> Result<Secret> {
     let read = || match KeyFile::read(path, access)? {
         KeyFile::Plain(seed) => Ok(seed),
         KeyFile::Encrypted(key) => {
@@ -61,7 +61,7 @@ pub fn encrypt(
     seed: &Secret,
     passphrase: Option<PathBuf>,
     access: SecretAccess,
-) -> anyhow::Result<EncryptedKey> {
+) -> Result<EncryptedKey> {
     let source = passphrase.map_or(PassphraseSource::Terminal, PassphraseSource::File);
     let passphrase = source.get_new(access).map_err(bad_input)?;
     let mut randomness = [0; 40];
@@ -78,7 +78,7 @@ pub fn encrypt(
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub fn write_encrypted(path: &Path, key: &EncryptedKey) -> anyhow::Result<()> {
+pub fn write_encrypted(path: &Path, key: &EncryptedKey) -> Result<()> {
     write_new(path, key.to_text().as_bytes(), SECRET_MODE)
 }
 
@@ -101,7 +101,7 @@ pub fn new_secret() -> Result<Secret, Failure> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub fn write_secret(path: &Path, secret: &Secret) -> anyhow::Result<()> {
+pub fn write_secret(path: &Path, secret: &Secret) -> Result<()> {
     let mut line = Zeroizing::new(hex(secret.as_ref()));
     line.push('\n');
     write_new(path, line.as_bytes(), SECRET_MODE)
@@ -111,7 +111,7 @@ pub fn write_secret(path: &Path, secret: &Secret) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be written.
-pub fn write_public(path: &Path, text: &str) -> anyhow::Result<()> {
+pub fn write_public(path: &Path, text: &str) -> Result<()> {
     write_new(path, text.as_bytes(), PUBLIC_MODE)
 }
 
@@ -119,11 +119,11 @@ pub fn write_public(path: &Path, text: &str) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When there is a file of that name already, or it cannot be made.
-pub fn create_private_file(path: &Path) -> anyhow::Result<File> {
+pub fn create_private_file(path: &Path) -> Result<File> {
     create_new(path, SECRET_MODE)
 }
 
-fn create_new(path: &Path, mode: u32) -> anyhow::Result<File> {
+fn create_new(path: &Path, mode: u32) -> Result<File> {
     let name = path.display();
     OpenOptions::new().write(true).create_new(true).mode(mode).open(path).map_err(|error| {
         match error.kind() {
@@ -135,7 +135,7 @@ fn create_new(path: &Path, mode: u32) -> anyhow::Result<File> {
     })
 }
 
-fn write_new(path: &Path, bytes: &[u8], mode: u32) -> anyhow::Result<()> {
+fn write_new(path: &Path, bytes: &[u8], mode: u32) -> Result<()> {
     let name = path.display();
     let mut file = create_new(path, mode)?;
     let written = file.write_all(bytes).and_then(|()| file.sync_all());
@@ -151,7 +151,7 @@ fn write_new(path: &Path, bytes: &[u8], mode: u32) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When it cannot be read, others may read it, or it is not 64 hexadecimal digits.
-pub fn read_secret(path: &Path) -> anyhow::Result<Secret> {
+pub fn read_secret(path: &Path) -> Result<Secret> {
     let name = path.display();
     let mut text = Zeroizing::new(read_text(path)?);
     access_from_environment()
@@ -179,7 +179,7 @@ pub fn fill_random(bytes: &mut [u8]) -> Result<(), Failure> {
 }
 
 /// The public half of the key in a file. It needs no passphrase.
-pub(crate) fn read_public_half(path: &Path, access: SecretAccess) -> anyhow::Result<PublicKey> {
+pub(crate) fn read_public_half(path: &Path, access: SecretAccess) -> Result<PublicKey> {
     Ok(match KeyFile::read(path, access).map_err(bad_input)? {
         KeyFile::Plain(seed) => SigningKey::from_seed(*seed).public(),
         KeyFile::Encrypted(key) => key.public(),

@@ -21,7 +21,7 @@ use interlock_node_transport::system::threads::run_batch;
 use interlock_record::{Activity, ActivityKind, DisputeGround, Time};
 use interlock_wire::v1::activities_server::Activities;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result};
 
 use self::counter::CounterSharing;
 pub(super) use self::counter::{
@@ -189,7 +189,7 @@ impl Activities for ActivitiesService {
 }
 
 /// Refuses a call about activity if the charter's version of the rules is too old for it.
-fn need_rules(rules: u32) -> Result<(), Status> {
+fn need_rules(rules: u32) -> Result<()> {
     let needed = Activity::SINCE_RULES;
     if rules >= needed {
         return Ok(());
@@ -210,7 +210,7 @@ fn in_effect(published: &Published) -> u32 {
 
 impl ActivitiesService {
     /// `None` if this member has no counter.
-    fn at_counter(&self) -> Result<Option<CounterSharing<'_>>, Status> {
+    fn at_counter(&self) -> Result<Option<CounterSharing<'_>>> {
         let node = &self.write;
         Ok(self
             .counter()?
@@ -269,7 +269,7 @@ impl ReadContext {
 pub(super) async fn read_dispute(
     node: &ReadContext,
     request: &mut v1::DisputeActivityRequest,
-) -> Result<(Resolver, ActivityDispute), Status> {
+) -> Result<(Resolver, ActivityDispute)> {
     const SHARED: &str = "identifiers_of";
     let v1::DisputeActivityRequest {
         subject,

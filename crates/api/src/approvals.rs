@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use interlock_engine::ledger::rows::{ApprovalRow, EffectLimit, PendingChangeRow};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::ledger::{Column, Ledger as _, Result, number_key};
 use interlock_engine::local::{ActTarget, IdentifierTags, TagRows};
 use interlock_engine::replica::{Action, Write, WriteMode};
 use interlock_node::access::Caller;
@@ -219,7 +219,7 @@ impl ApprovalsService {
 
 impl ReadContext {
     /// The audit entry with this number, or an empty one. Blocks.
-    pub(super) fn audit_entry(&self, number: u64) -> Result<v1::AuditEntry, LedgerError> {
+    pub(super) fn audit_entry(&self, number: u64) -> Result<v1::AuditEntry> {
         let key = number_key(number);
         Ok(self
             .store
@@ -235,12 +235,7 @@ impl ReadContext {
         .await
     }
 
-    fn request(
-        &self,
-        request: &Request,
-        caller: &Caller,
-        items: usize,
-    ) -> Result<v1::Approval, LedgerError> {
+    fn request(&self, request: &Request, caller: &Caller, items: usize) -> Result<v1::Approval> {
         let entry = self.audit_entry(request.id())?;
         let approval = match request {
             Request::Action(row) => approval(self, row, caller.name())?,
@@ -279,10 +274,7 @@ pub(super) async fn borrower_of_approval(
 }
 
 /// The caller's pending requests, without their items. Blocks.
-pub(super) fn own_approvals(
-    context: &ReadContext,
-    caller: &Caller,
-) -> Result<Vec<v1::Approval>, LedgerError> {
+pub(super) fn own_approvals(context: &ReadContext, caller: &Caller) -> Result<Vec<v1::Approval>> {
     let mut own = Vec::new();
     for row in requests(context)? {
         own.extend(Some(context.request(&row, caller, 0)?).filter(|it| it.own));
@@ -291,12 +283,12 @@ pub(super) fn own_approvals(
 }
 
 /// The ids of all pending requests. Blocks.
-pub(super) fn pending_ids(context: &ReadContext) -> Result<BTreeSet<u64>, LedgerError> {
+pub(super) fn pending_ids(context: &ReadContext) -> Result<BTreeSet<u64>> {
     Ok(requests(context)?.iter().map(Request::id).collect())
 }
 
 /// A closed request, for its requester. Only the audit log still has it. Blocks.
-pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Approval, LedgerError> {
+pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Approval> {
     let entry = context.audit_entry(id)?;
     let borrower = SubjectTag::from_slice(&entry.subject).map(Borrower::of_tag);
     let approval = v1::Approval {
@@ -311,7 +303,7 @@ pub(super) fn audited_request(context: &ReadContext, id: u64) -> Result<v1::Appr
 }
 
 /// All pending requests, the oldest first.
-fn requests(context: &ReadContext) -> Result<Vec<Request>, LedgerError> {
+fn requests(context: &ReadContext) -> Result<Vec<Request>> {
     let actions = ApprovalRow::pending(&context.store, context.now())?
         .into_iter()
         .map(Request::Action);
@@ -327,7 +319,7 @@ fn retain_person(
     context: &ReadContext,
     rows: &mut Vec<Request>,
     borrower: &Borrower,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let tags = context.profile(borrower)?.subjects();
     rows.retain(|row| match row {
         Request::Action(row) => row.subjects().any(|tag| tags.contains(&tag)),
@@ -337,10 +329,7 @@ fn retain_person(
 }
 
 /// An approval with only the fields that name a borrower, if there is one.
-fn approval_for(
-    context: &ReadContext,
-    borrower: Option<Borrower>,
-) -> Result<v1::Approval, LedgerError> {
+fn approval_for(context: &ReadContext, borrower: Option<Borrower>) -> Result<v1::Approval> {
     let Some(borrower) = borrower else {
         return Ok(v1::Approval::default());
     };
@@ -379,11 +368,7 @@ fn approval_for(
     })
 }
 
-fn approval(
-    context: &ReadContext,
-    row: &ApprovalRow,
-    token: Option<&str>,
-) -> Result<v1::Approval, LedgerError> {
+fn approval(context: &ReadContext, row: &ApprovalRow, token: Option<&str>) -> Result<v1::Approval> {
     let kind = if row.is_override {
         v1::ActKind::Override
     } else {

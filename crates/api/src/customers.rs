@@ -8,7 +8,7 @@ use std::pin::pin;
 
 use interlock_engine::ledger::rows::{CustomerRow, PepperId, StoredRow as _};
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, Ledger as _, LedgerError, customer_key, end_of_prefix, reference_of_key, row,
+    CUSTOMERS, Column, Ledger as _, Result, customer_key, end_of_prefix, reference_of_key, row,
 };
 use interlock_engine::local::{Actor, RegistrationKind};
 use interlock_engine::replica::{CustomerDraft, CustomersChange, CustomersChanged, Write};
@@ -319,11 +319,7 @@ impl CustomersService {
         ))
     }
 
-    fn customers_after(
-        &self,
-        after: &[u8],
-        size: usize,
-    ) -> Result<v1::ListCustomersResponse, LedgerError> {
+    fn customers_after(&self, after: &[u8], size: usize) -> Result<v1::ListCustomersResponse> {
         let from = [CUSTOMERS, after].concat();
         let rows = self
             .store
@@ -346,10 +342,7 @@ impl CustomersService {
         Ok(listed)
     }
 
-    fn customers_named(
-        &self,
-        references: Vec<String>,
-    ) -> Result<v1::ListCustomersResponse, LedgerError> {
+    fn customers_named(&self, references: Vec<String>) -> Result<v1::ListCustomersResponse> {
         let mut listed = v1::ListCustomersResponse::default();
         for reference in references {
             let row = self.customer(&reference)?;
@@ -362,7 +355,7 @@ impl CustomersService {
 }
 
 impl ReadContext {
-    pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>, LedgerError> {
+    pub(super) fn customer(&self, reference: &str) -> Result<Option<CustomerRow>> {
         row(&self.store, &customer_key(reference))
     }
 
@@ -371,7 +364,7 @@ impl ReadContext {
         &self,
         reference: &str,
         at: Time,
-    ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>), LedgerError> {
+    ) -> Result<(v1::CustomerDecision, Vec<v1::SubjectDecision>)> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         let person = self.decide(&borrower, &profile, at);

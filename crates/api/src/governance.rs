@@ -21,7 +21,7 @@ use interlock_types::loss::MAX_VOIDED_RECORDS;
 use interlock_wire::v1::governance_server::Governance;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
 use tonic::codegen::BoxStream;
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result, Status};
 
 use self::preview_policy::policy_preview;
 use self::review_charter::charter_review;
@@ -230,12 +230,12 @@ fn held_place(token: &str) -> Option<Option<(FeedId, u64)>> {
     )))
 }
 
-fn parse_draft(document: Vec<u8>) -> Result<Charter, Status> {
+fn parse_draft(document: Vec<u8>) -> Result<Charter> {
     let draft = Charter::parse("draft", &charter_text(document)?);
     draft.map_err(|error| refused(&error.into()))
 }
 
-fn charter_text(document: Vec<u8>) -> Result<String, Status> {
+fn charter_text(document: Vec<u8>) -> Result<String> {
     String::from_utf8(document).map_err(|_| {
         refusal(
             ErrorReason::BadRequest,
@@ -245,7 +245,7 @@ fn charter_text(document: Vec<u8>) -> Result<String, Status> {
 }
 
 /// The charter version of a request.
-fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter, Status> {
+fn signed(request: v1::ApplyCharterRequest) -> Result<SignedCharter> {
     let bad = |detail: String| refusal(ErrorReason::BadRequest, detail);
     let document = charter_text(request.document)?;
     let signatures = request
@@ -276,10 +276,7 @@ pub(super) fn refused(error: &BadCharter) -> Status {
 }
 
 /// Refuses an erasure that would make flags count again, or for more.
-pub(super) async fn check_revives_nothing(
-    context: &ReadContext,
-    erase: &Erase,
-) -> Result<(), Status> {
+pub(super) async fn check_revives_nothing(context: &ReadContext, erase: &Erase) -> Result<()> {
     let erase = erase.clone();
     let revived = read_store(context, move |context| {
         flags_revived_by(

@@ -19,7 +19,7 @@ use interlock_wire::v1::loans_server::Loans as _;
 use interlock_wire::v1::send_import_batch_request::Batch;
 use interlock_wire::v1::send_import_batch_response::Outcome;
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result, Status};
 
 use crate::requests::invalid;
 use crate::requests::person::{ImportId, Origin};
@@ -253,14 +253,14 @@ impl ImportsService {
             .map(Response::new)
     }
 
-    async fn find(&self, id: u64) -> Result<ImportRow, Status> {
+    async fn find(&self, id: u64) -> Result<ImportRow> {
         read_store(&self.0.store, move |store| ImportRow::find(&store, id))
             .await?
             .ok_or_else(|| self.refusal(id, "does not exist"))
     }
 
     /// The import, if the caller has the role for its kind.
-    async fn permitted(&self, id: u64) -> Result<ImportRow, Status> {
+    async fn permitted(&self, id: u64) -> Result<ImportRow> {
         let import = self.find(id).await?;
         require_role(import.file.kind()).map(|()| import)
     }
@@ -311,7 +311,7 @@ fn read_file(
         warnings,
         ..
     }: v1::StartImportRequest,
-) -> Result<ImportFile, Status> {
+) -> Result<ImportFile> {
     let file = file.unwrap_or_default();
     let v1::ImportFile {
         kind,
@@ -419,7 +419,7 @@ fn file(row: ImportFile) -> v1::ImportFile {
     }
 }
 
-fn require_role(kind: ImportKind) -> Result<(), Status> {
+fn require_role(kind: ImportKind) -> Result<()> {
     let method = match kind {
         ImportKind::Loans => Method::ReportLoans,
         ImportKind::Activity => Method::RecordActivity,
@@ -428,7 +428,7 @@ fn require_role(kind: ImportKind) -> Result<(), Status> {
     require_role_of(method, &Caller::require()?)
 }
 
-fn require_reason(origin: &Origin) -> Result<(), Status> {
+fn require_reason(origin: &Origin) -> Result<()> {
     if origin.person().is_some() && !origin.account().gave_reason() {
         let why = "a person must give a reason for an import or its undo";
         return Err(invalid("why", why));

@@ -37,7 +37,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{
-    CUSTOMERS, Column, KEYS_END, LOANS, Ledger as _, LedgerError, Row, end_of_prefix,
+    CUSTOMERS, Column, KEYS_END, LOANS, Ledger as _, Result, Row, end_of_prefix,
 };
 use interlock_engine::replica::Seed;
 use interlock_node::access::Caller;
@@ -78,7 +78,7 @@ pub(crate) use write::WriteContext;
 pub type Reply<T> = Result<Response<T>, Status>;
 
 /// Decodes a row. Rows are protobuf messages too, whose `decode` has another signature.
-fn decode_row<R: StoredRow>(bytes: &[u8]) -> Result<R, LedgerError> {
+fn decode_row<R: StoredRow>(bytes: &[u8]) -> Result<R> {
     <R as StoredRow>::decode(bytes)
 }
 
@@ -122,7 +122,7 @@ impl SubjectScan {
     }
 
     /// Reads the next rows; `None` at the end. Blocks.
-    fn next(&mut self) -> Result<Option<Vec<Row>>, LedgerError> {
+    fn next(&mut self) -> Result<Option<Vec<Row>>> {
         let Some(from) = self.from.take() else {
             return Ok(None);
         };
@@ -140,7 +140,7 @@ impl SubjectScan {
     async fn add_to<T: Send + 'static>(
         mut self,
         mut summary: T,
-        add: fn(&mut T, &Row) -> Result<(), LedgerError>,
+        add: fn(&mut T, &Row) -> Result<()>,
     ) -> Result<T, Status> {
         let mut has_more = true;
         while has_more {
@@ -161,7 +161,7 @@ impl SubjectScan {
 /// `source`, such as a service or its store. Requires a caller.
 async fn read_store<S: Clone + Send + 'static, T: Send + 'static>(
     source: &S,
-    work: impl FnOnce(S) -> Result<T, LedgerError> + Send + 'static,
+    work: impl FnOnce(S) -> Result<T> + Send + 'static,
 ) -> Result<T, Status> {
     let source = source.clone();
     let value = read_boxed(BoxedRead::new(move || work(source))).await?;
@@ -186,11 +186,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// Searches for the last number in `after + 1..=last` that `is_early`; `after` if there is none.
-fn last_early(
-    mut after: u64,
-    last: u64,
-    is_early: impl Fn(u64) -> Result<bool, LedgerError>,
-) -> Result<u64, LedgerError> {
+fn last_early(mut after: u64, last: u64, is_early: impl Fn(u64) -> Result<bool>) -> Result<u64> {
     let mut late = last + 1;
     while after + 1 < late {
         let middle = after.midpoint(late);

@@ -29,7 +29,7 @@ use interlock_node_transport::system::threads::run_batch;
 use interlock_types::loans::LoanState;
 use interlock_wire::v1::loans_server::Loans;
 use interlock_wire::{Diagnose as _, ErrorReason, Violations, refusal, timestamp, v1};
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result, Status};
 
 pub(super) use self::caveats::diagnostic;
 pub(super) use self::parts::LoanParts;
@@ -59,7 +59,7 @@ enum Action<'a> {
 
 impl Action<'_> {
     /// The author of the request's reports.
-    fn author(self, request: &v1::ReportLoansRequest) -> Result<Actor, Status> {
+    fn author(self, request: &v1::ReportLoansRequest) -> Result<Actor> {
         if let Self::Report(origin) = self {
             return Ok(origin.account());
         }
@@ -166,7 +166,7 @@ impl LoansService {
         &self,
         mut request: v1::ReportLoansRequest,
         action: Action<'_>,
-    ) -> Result<v1::ReportLoansResponse, Status> {
+    ) -> Result<v1::ReportLoansResponse> {
         let measures_hidden = !Caller::require()?.may_look_up();
         let (list, edition) = self.check_request(&mut request, action)?;
         let is_backfill = list == BACKFILL;
@@ -263,7 +263,7 @@ impl LoansService {
         resolver: &Resolver,
         list: &str,
         items: &mut [v1::LoanReport],
-    ) -> Result<(Vec<LoanReport>, ValidationNotes), Status> {
+    ) -> Result<(Vec<LoanReport>, ValidationNotes)> {
         let mut reports = Vec::new();
         let mut notes = ValidationNotes::default();
         for (index, item) in items.iter_mut().enumerate() {
@@ -294,7 +294,7 @@ impl LoansService {
     }
 
     /// Has the writer store the reports, and sign the statements that follow from them.
-    async fn commit_batch(&self, origin: &Origin, batch: LoanBatch) -> Result<BatchResult, Status> {
+    async fn commit_batch(&self, origin: &Origin, batch: LoanBatch) -> Result<BatchResult> {
         let measures_hidden = !Caller::require()?.may_look_up();
         let (reported, effect) = self.write.commit(origin, Write::Loans(batch)).await?;
         Ok(BatchResult {
@@ -305,11 +305,7 @@ impl LoansService {
     }
 
     /// Has the writer try the reports without committing anything.
-    async fn preview_batch(
-        &self,
-        batch: LoanBatch,
-        mode: WriteMode,
-    ) -> Result<BatchResult, Status> {
+    async fn preview_batch(&self, batch: LoanBatch, mode: WriteMode) -> Result<BatchResult> {
         let is_single = batch.reports.len() == 1;
         let WritePreview {
             result,
@@ -408,7 +404,7 @@ impl LoansService {
         &self,
         request: &mut v1::ReportLoansRequest,
         action: Action<'_>,
-    ) -> Result<(&'static str, Option<ListEdition>), Status> {
+    ) -> Result<(&'static str, Option<ListEdition>)> {
         let is_backfill = !request.backfill.is_empty();
         let list = if is_backfill { BACKFILL } else { "loans" };
         let mut violations = Violations::default();
@@ -449,7 +445,7 @@ impl LoansService {
     }
 
     /// Refuses loan reports under a charter that is too old for them.
-    fn check_may_report(&self) -> Result<(), Status> {
+    fn check_may_report(&self) -> Result<()> {
         let charters = self.charters.now();
         let now = self.now();
         let rules = charters.rules_at(now);
@@ -536,7 +532,7 @@ pub(super) fn loan_state(state: &LoanState) -> v1::LoanState {
     }
 }
 
-fn check_count(list: &str, count: usize) -> Result<(), Status> {
+fn check_count(list: &str, count: usize) -> Result<()> {
     if !(1..=MAX_LOANS).contains(&count) {
         let expected = format!("expected 1 to {MAX_LOANS} loans, got {count}");
         return Err(invalid(list, expected));

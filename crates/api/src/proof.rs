@@ -2,7 +2,7 @@
 
 use std::iter::once;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::proof::{DecisionSelector, ExportError, export, verify};
 use interlock_engine::replica::{journal_row, statement_names_lender};
 use interlock_node::access::Caller;
@@ -163,11 +163,7 @@ fn difference(difference: &Difference) -> v1::Difference {
 
 impl ProofService {
     /// The borrower's tag that a journal entry is about, or else the deciding tag; and the measure to apply.
-    fn tag_to_prove(
-        &self,
-        borrower: &Borrower,
-        event: u64,
-    ) -> Result<(SubjectTag, i32), LedgerError> {
+    fn tag_to_prove(&self, borrower: &Borrower, event: u64) -> Result<(SubjectTag, i32)> {
         let profile = self.profile(borrower)?;
         let entry = journal_row(&self.store, event)?;
         let of_entry = entry.and_then(|entry| SubjectTag::from_slice(&entry.subject));

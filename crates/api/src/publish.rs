@@ -12,7 +12,7 @@ use interlock_node::sentences;
 use interlock_record::{Statement, StatementId};
 use interlock_wire::{Diagnose as _, timestamp, v1};
 use prost::Message;
-use tonic::{Response, Status};
+use tonic::{Response, Result};
 
 use crate::diagnostics::InvalidItem;
 use crate::requests::Draft;
@@ -73,7 +73,7 @@ impl WriteContext {
         request: Option<IdempotencyKey>,
         statements: &[Draft],
         person: Option<Actor>,
-    ) -> Result<(Published, Option<EffectSummary>), Status> {
+    ) -> Result<(Published, Option<EffectSummary>)> {
         if let [only] = statements
             && only
                 .statement
@@ -102,7 +102,7 @@ impl WriteContext {
         &self,
         request: Option<&IdempotencyKey>,
         statements: &[Draft],
-    ) -> Result<Write, Status> {
+    ) -> Result<Write> {
         let mut seed = random_seed()?;
         let drafted = |draft: &Draft| SaltedDraft {
             salt: self.salts.salt(request, saturated(draft.index), &mut seed),
@@ -127,7 +127,7 @@ impl WriteContext {
         request: Option<IdempotencyKey>,
         statements: Vec<Draft>,
         person: Option<Actor>,
-    ) -> Result<Option<Published>, Status> {
+    ) -> Result<Option<Published>> {
         if statements.is_empty() && request.is_none() {
             return Ok(None);
         }
@@ -200,7 +200,7 @@ impl ReadContext {
     }
 
     /// How much of its quota this node's feed has used.
-    pub(crate) async fn quota(&self) -> Result<Option<v1::QuotaUse>, Status> {
+    pub(crate) async fn quota(&self) -> Result<Option<v1::QuotaUse>> {
         let report = self.report().await?;
         Ok(report.quota.map(responses::quota_use))
     }

@@ -6,7 +6,7 @@ pub(crate) mod cached;
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{LocalRow, StoredRow};
-use interlock_engine::ledger::{Changes, LedgerError, row};
+use interlock_engine::ledger::{Changes, Result, row};
 use interlock_engine::local::{IdentifierTags, LocalSettings};
 use interlock_engine::replica::{EvidenceReader, StoredLoan, SubjectEvidence, subject_evidence};
 use interlock_node::CharterWatch;
@@ -201,30 +201,27 @@ impl ReadContext {
     }
 
     /// A subject's row in the column of `R`.
-    pub(super) fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>, LedgerError> {
+    pub(super) fn row<R: StoredRow>(&self, subject: SubjectTag) -> Result<Option<R>> {
         row(&self.store, subject.as_bytes())
     }
 
     /// What only this member knows about a subject. Blocks.
-    pub(super) fn local_row(&self, subject: SubjectTag) -> Result<LocalRow, LedgerError> {
+    pub(super) fn local_row(&self, subject: SubjectTag) -> Result<LocalRow> {
         Ok(self.row(subject)?.unwrap_or_default())
     }
 
     /// The evidence on a subject, under the current charters. Blocks.
-    pub(super) fn evidence_on(&self, subject: SubjectTag) -> Result<SubjectEvidence, LedgerError> {
+    pub(super) fn evidence_on(&self, subject: SubjectTag) -> Result<SubjectEvidence> {
         subject_evidence(&self.store, &self.charters.now(), subject)
     }
 
     /// This member's loan with this number. Blocks.
-    pub(super) fn stored_loan(&self, number: &str) -> Result<Option<StoredLoan>, LedgerError> {
+    pub(super) fn stored_loan(&self, number: &str) -> Result<Option<StoredLoan>> {
         self.evidence_reader(&self.charters.now()).loan(number)
     }
 
     /// The identifiers of that loan's borrower; empty if there is no such loan. Blocks.
-    pub(super) fn loan_identifiers(
-        &self,
-        number: &str,
-    ) -> Result<Vec<IdentifierTags>, LedgerError> {
+    pub(super) fn loan_identifiers(&self, number: &str) -> Result<Vec<IdentifierTags>> {
         Ok(self
             .stored_loan(number)?
             .map_or_default(|it| it.identifiers()))

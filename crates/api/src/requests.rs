@@ -10,7 +10,7 @@ mod statements;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::PublishOptions;
 use interlock_record::{Statement, SubjectTag};
-use tonic::Status;
+use tonic::Result;
 
 pub(crate) use self::fields::{
     PageSize, checked, event_time, free_text, invalid, measure, non_empty, optional_time,
@@ -22,7 +22,7 @@ pub(crate) use self::statements::{
 };
 
 /// A value of a request whose fields are right, or the status that lists what is wrong.
-pub(crate) type Validated<T> = Result<T, Status>;
+pub(crate) type Validated<T> = Result<T>;
 
 /// A statement to publish.
 #[derive(Debug)]

@@ -22,7 +22,7 @@ use interlock_record::{Digest, StatementId, SubjectTag, Time};
 use interlock_rules::charter::SignedCharter;
 use interlock_wire::methods::{Audit, Effect, Method};
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
-use tonic::Status;
+use tonic::{Result, Status};
 
 pub(super) use self::engine::{Submission, WritePreview};
 use crate::requests::person::Origin;
@@ -65,7 +65,7 @@ pub(super) trait Submit {
     }
 
     /// Only [`WriteContext::submit`] can call this.
-    async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status>;
+    async fn run(self, node: &Writing<'_>) -> Result<Self::Output>;
 }
 
 /// One call's access to the writer.
@@ -125,7 +125,7 @@ impl WriteContext {
     pub(super) async fn forget_checks(
         &self,
         applications: Vec<(SubjectTag, StatementId, Time)>,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         if applications.is_empty() {
             return Ok(());
         }
@@ -135,7 +135,7 @@ impl WriteContext {
     }
 
     /// Stores the hashes of refused loan reports, on which only a warning depends.
-    pub(super) async fn note_refusals(&self, refused: RefusedReports) -> Result<(), Status> {
+    pub(super) async fn note_refusals(&self, refused: RefusedReports) -> Result<()> {
         commit(&self.handles.writer, Input::RefusedReports(refused)).await
     }
 
@@ -144,11 +144,7 @@ impl WriteContext {
     /// # Errors
     /// When the node cannot take the write, or it contradicts the method table, which is a bug in
     /// the handler. A rejection by the engine is part of the output.
-    pub(super) async fn submit<W: Submit>(
-        &self,
-        origin: &Origin,
-        write: W,
-    ) -> Result<W::Output, Status> {
+    pub(super) async fn submit<W: Submit>(&self, origin: &Origin, write: W) -> Result<W::Output> {
         let method = origin.method;
         let class = write.class();
         let spec = method.spec();
@@ -213,7 +209,7 @@ impl WriteContext {
     }
 
     /// Brings the copies and the known erasures up to date. Returns false if the counter keeps no history.
-    pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool, Status> {
+    pub(super) async fn reconcile(&self, counter: &Counter) -> Result<bool> {
         let copies = CopyWriter {
             counter,
             node: &self.counter_context,
@@ -224,7 +220,7 @@ impl WriteContext {
     }
 
     /// Runs [`CopyWriter::bar_erased_loans`]. It only applies earlier erasures, so a preview may too.
-    pub(super) async fn bar_erased_loans(&self, loans: Vec<NamedLoan>) -> Result<(), Status> {
+    pub(super) async fn bar_erased_loans(&self, loans: Vec<NamedLoan>) -> Result<()> {
         match &self.counter_context.configured {
             Some(counter) if !loans.is_empty() && !self.writer.is_mirror() => {
                 let copies = CopyWriter {
@@ -239,7 +235,7 @@ impl WriteContext {
     }
 
     /// Fails as a write of statements would if the disk is full or the charter file is outdated.
-    pub(super) fn check_can_sign(&self) -> Result<(), Status> {
+    pub(super) fn check_can_sign(&self) -> Result<()> {
         self.handles.disk.check()?;
         check_charter(&self.handles.writer, &self.handles.links)
     }
@@ -255,7 +251,7 @@ macro_rules! writes {
                 (Effect::$effect, Audit::$audit)
             }
 
-            async fn run(self, $node: &Writing<'_>) -> Result<$output, Status> {
+            async fn run(self, $node: &Writing<'_>) -> Result<$output> {
                 let $write = self;
                 $body
             }
@@ -300,7 +296,7 @@ where
         (Effect::Write, Audit::Audited)
     }
 
-    async fn run(self, node: &Writing<'_>) -> Result<Self::Output, Status> {
+    async fn run(self, node: &Writing<'_>) -> Result<Self::Output> {
         let Self(entry, change) = self;
         let writer = node.writer.clone();
         // On its own task, so that the change is audited even if the caller disconnects in between.
@@ -342,7 +338,7 @@ impl From<AuditEntry> for Input {
     }
 }
 
-async fn commit(writer: &WriterHandle, input: Input) -> Result<(), Status> {
+async fn commit(writer: &WriterHandle, input: Input) -> Result<()> {
     writer.commit(input).await.map_err(|_| shutting_down())
 }
 

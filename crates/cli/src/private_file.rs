@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, Result, bail};
 use interlock_admin::exit::Failure;
 use interlock_files::directory_of;
 use tempfile::NamedTempFile;
@@ -24,7 +24,7 @@ pub(crate) struct PrivateFile {
 impl PrivateFile {
     /// # Errors
     /// When `path` exists, or its directory cannot be written.
-    pub(crate) fn create(path: &Path) -> anyhow::Result<Self> {
+    pub(crate) fn create(path: &Path) -> Result<Self> {
         match path.symlink_metadata() {
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(error).with_context(|| cannot_write(path)),
@@ -40,7 +40,7 @@ impl PrivateFile {
     ///
     /// # Errors
     /// When `path` is not a regular file, or its directory cannot be written.
-    pub(crate) fn replacing(path: &Path) -> anyhow::Result<Self> {
+    pub(crate) fn replacing(path: &Path) -> Result<Self> {
         if path.exists() && !path.is_file() {
             return Err(Failure::usage(format!("{} is not a regular file", path.display())).into());
         }
@@ -72,7 +72,7 @@ impl PrivateFile {
     ///
     /// # Errors
     /// When the disk fails, or the name has been taken meanwhile.
-    pub(crate) fn finish(self) -> anyhow::Result<PathBuf> {
+    pub(crate) fn finish(self) -> Result<PathBuf> {
         let failure = self.failure();
         self.file().sync_all().context(failure.clone())?;
         let persist = if self.may_replace {

@@ -8,7 +8,7 @@ use std::any::Any;
 use std::pin::Pin;
 
 use interlock_wire::v1;
-use tonic::{Response, Status};
+use tonic::{Response, Result};
 
 use crate::Rpc;
 use crate::token::Channel;
@@ -19,7 +19,7 @@ pub(crate) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 pub struct AnyResponse(Box<dyn Any + Send + Sync>);
 
 /// One gRPC call, which has not started yet.
-pub(crate) type GrpcCall = BoxFuture<'static, Result<Response<AnyResponse>, Status>>;
+pub(crate) type GrpcCall = BoxFuture<'static, Result<Response<AnyResponse>>>;
 
 /// [`Rpc`] as a trait object.
 pub(crate) trait AnyRequest: Sync {

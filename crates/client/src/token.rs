@@ -5,7 +5,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 use tonic::metadata::AsciiMetadataValue;
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
-use tonic::{Request, Status};
+use tonic::{Request, Result};
 
 use crate::proxy::CheckedChannel;
 use crate::{Error, NodeAddress};
@@ -21,7 +21,7 @@ pub struct Headers(
 );
 
 impl Interceptor for Headers {
-    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
+    fn call(&mut self, mut request: Request<()>) -> Result<Request<()>> {
         if let Some(reason) = &self.1 {
             request
                 .metadata_mut()

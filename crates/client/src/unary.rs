@@ -7,7 +7,7 @@ use prost::bytes::BufMut as _;
 use tonic::client::Grpc;
 use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::codegen::http::uri::PathAndQuery;
-use tonic::{Request, Status};
+use tonic::{Request, Result, Status};
 
 use crate::erased::{AnyResponse, GrpcCall, erase};
 use crate::rpc::MAX_ANSWER_BYTES;
@@ -71,7 +71,7 @@ impl Encoder for ErasedCodec {
     type Item = Vec<u8>;
     type Error = Status;
 
-    fn encode(&mut self, request: Vec<u8>, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+    fn encode(&mut self, request: Vec<u8>, buffer: &mut EncodeBuf<'_>) -> Result<()> {
         buffer.put_slice(&request);
         Ok(())
     }
@@ -85,7 +85,7 @@ impl Decoder for ErasedCodec {
     type Item = AnyResponse;
     type Error = Status;
 
-    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<AnyResponse>, Status> {
+    fn decode(&mut self, buffer: &mut DecodeBuf<'_>) -> Result<Option<AnyResponse>> {
         (self.decode)(buffer)
             .map(Some)
             .map_err(|error| Status::internal(error.to_string()))

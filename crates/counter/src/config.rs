@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_counter_core::key_hash::KeyHash;
 use interlock_counter_core::limits::Limits;
 use interlock_files::SecretAccess;
@@ -60,7 +60,7 @@ impl Config {
     ///
     /// # Errors
     /// When the file cannot be read, or a setting or variable is invalid.
-    pub fn load(path: &Path) -> anyhow::Result<Self> {
+    pub fn load(path: &Path) -> Result<Self> {
         let environment = Environment::of_process();
         let (mut config, retired_keys): (Self, _) = environment.load(ConfigFile::Counter, path)?;
         config.retired_keys = retired_keys;
@@ -87,7 +87,7 @@ impl Config {
     ///
     /// # Errors
     /// When a file cannot be read or is invalid, or the database's URL is.
-    pub fn options(&self) -> anyhow::Result<Options> {
+    pub fn options(&self) -> Result<Options> {
         self.options_with(&*secret(&self.signing_key, self.access()).context("signing_key")?)
     }
 
@@ -96,7 +96,7 @@ impl Config {
     ///
     /// # Errors
     /// As [`Self::options`].
-    pub fn options_to_start(&self) -> anyhow::Result<Options> {
+    pub fn options_to_start(&self) -> Result<Options> {
         let seed = secret(&self.signing_key, self.access()).context("signing_key")?;
         self.read_options(&seed, |text| read_unverified(text, None))
     }
@@ -105,15 +105,11 @@ impl Config {
     ///
     /// # Errors
     /// As [`Self::options`].
-    pub fn options_with(&self, seed: &[u8; 32]) -> anyhow::Result<Options> {
+    pub fn options_with(&self, seed: &[u8; 32]) -> Result<Options> {
         self.read_options(seed, read_charters)
     }
 
-    fn read_options(
-        &self,
-        seed: &[u8; 32],
-        read: fn(&str) -> anyhow::Result<Charters>,
-    ) -> anyhow::Result<Options> {
+    fn read_options(&self, seed: &[u8; 32], read: fn(&str) -> Result<Charters>) -> Result<Options> {
         let unreadable = || format!("cannot read the charter {}", self.charter.display());
         let charter = interlock_files::read_to_string(&self.charter).with_context(unreadable)?;
         let charters = read(&charter).with_context(unreadable)?;
@@ -166,7 +162,7 @@ impl Config {
         }
     }
 
-    fn check(&self) -> anyhow::Result<()> {
+    fn check(&self) -> Result<()> {
         ensure!(
             self.log_retention.is_none_or(|it| it >= MIN_LOG_RETENTION),
             "log_retention: expected at least {MIN_LOG_RETENTION}"

@@ -11,7 +11,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::Histogram;
 use serde_json::json;
-use tonic::Status;
+use tonic::Result;
 use tonic_types::StatusExt as _;
 
 use crate::health::Monitor;
@@ -103,7 +103,7 @@ fn label(member: MemberId) -> Labels {
 }
 
 impl MeteredCall<'_> {
-    pub(crate) fn end(mut self, answer: &Result<CallResponse, Status>) {
+    pub(crate) fn end(mut self, answer: &Result<CallResponse>) {
         self.result = Some(match answer {
             Ok(response) if response.needs_charters => "NEEDS_CHARTER".to_owned(),
             Ok(_) => "OK".to_owned(),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_counter_core::limits::Limits;
 use interlock_counter_core::recovery;
 use interlock_counter_core::store::{HISTORY_SCHEMA, Query, Settings};
@@ -38,7 +38,7 @@ impl Options {
     ///
     /// # Errors
     /// When the charter is invalid, the store fails, or it holds another counter.
-    pub async fn initialise(&self) -> anyhow::Result<()> {
+    pub async fn initialise(&self) -> Result<()> {
         if !self.is_initialised().await? {
             self.create_tables(&self.charter, self.clock.now().micros(), None)
                 .await?;
@@ -51,7 +51,7 @@ impl Options {
     ///
     /// # Errors
     /// As [`Self::initialise`].
-    pub async fn initialise_after_loss(&self) -> anyhow::Result<()> {
+    pub async fn initialise_after_loss(&self) -> Result<()> {
         let now = self.store.stamps().next(self.clock.now().micros());
         let window = self.limits.recovery_window;
         if !self.is_initialised().await? {
@@ -192,13 +192,13 @@ fn unusable(why: impl std::fmt::Display) -> StoreError {
     StoreError::Unusable(why.to_string())
 }
 
-pub(crate) fn read_charters(text: &str) -> anyhow::Result<Charters> {
+pub(crate) fn read_charters(text: &str) -> Result<Charters> {
     let (first, later) = file::read("the charter", text)?;
     Ok(Charters::first(first).with_all("the charter", &later)?)
 }
 
 /// As [`read_charters`], without verifying signatures. That happens when a version is stored.
-pub(crate) fn read_unverified(text: &str, cached: Option<&Charters>) -> anyhow::Result<Charters> {
+pub(crate) fn read_unverified(text: &str, cached: Option<&Charters>) -> Result<Charters> {
     let (first, later) = file::read("the charter", text)?;
     Ok(Charters::cached_or_first(cached, first, &later).with_stored("the charter", &later)?)
 }

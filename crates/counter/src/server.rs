@@ -32,7 +32,7 @@ use tokio::task::JoinSet;
 use tokio_stream::StreamExt as _;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::transport::Server;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Result, Status};
 
 use crate::health::Monitor;
 use crate::metrics::Meters;
@@ -288,7 +288,7 @@ struct Service {
 
 #[tonic::async_trait]
 impl counter_server::Counter for Service {
-    async fn call(&self, request: Request<CallRequest>) -> Result<Response<CallResponse>, Status> {
+    async fn call(&self, request: Request<CallRequest>) -> Result<Response<CallResponse>> {
         self.answer_metered(caller(&request)?, request.into_inner())
             .await
             .map(Response::new)
@@ -297,7 +297,7 @@ impl counter_server::Counter for Service {
     async fn check_batch(
         &self,
         request: Request<CheckBatchRequest>,
-    ) -> Result<Response<CheckBatchResponse>, Status> {
+    ) -> Result<Response<CheckBatchResponse>> {
         let feed = caller(&request)?;
         let checks = request.into_inner().checks;
         let is_check = |it: &CallRequest| it.operation.as_ref().is_some_and(Operation::is_check);
@@ -314,7 +314,7 @@ impl counter_server::Counter for Service {
     }
 }
 
-fn caller<T>(request: &Request<T>) -> Result<FeedId, Status> {
+fn caller<T>(request: &Request<T>) -> Result<FeedId> {
     let peer = request.extensions().get::<PeerIdentity>();
     Ok(peer
         .ok_or_else(|| Status::unauthenticated("the connection has no member"))?
@@ -322,11 +322,7 @@ fn caller<T>(request: &Request<T>) -> Result<FeedId, Status> {
 }
 
 impl Service {
-    async fn answer_metered(
-        &self,
-        feed: FeedId,
-        request: CallRequest,
-    ) -> Result<CallResponse, Status> {
+    async fn answer_metered(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse> {
         let call = self
             .shared
             .meters
@@ -336,7 +332,7 @@ impl Service {
         answer
     }
 
-    async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse, Status> {
+    async fn answer(&self, feed: FeedId, request: CallRequest) -> Result<CallResponse> {
         let CallRequest {
             key_check,
             charter,

@@ -12,13 +12,13 @@ use interlock_counter_core::transaction::Transaction;
 use interlock_wire::counter::{CallResponse, MAX_MARKS, Mark};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{mpsc, oneshot};
-use tonic::Status;
+use tonic::Result;
 
 use crate::server::InstanceState;
 use crate::store::{Store, StoreError, random_token};
 
 /// A call, and where its answer goes.
-pub(crate) type Queued = (Call, oneshot::Sender<Result<CallResponse, Status>>);
+pub(crate) type Queued = (Call, oneshot::Sender<Result<CallResponse>>);
 
 /// A task with its own connection to the store.
 pub(crate) struct Worker {

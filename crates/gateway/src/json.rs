@@ -3,13 +3,13 @@
 use interlock_wire::{BATCH_FIELDS, MAX_BATCH_ENTRIES, Violations, too_many_entries};
 use prost::Message as _;
 use prost_reflect::{DynamicMessage, MessageDescriptor};
-use tonic::Status;
+use tonic::{Result, Status};
 
 /// Converts a request to a message as gRPC sends it: a flag, its length, and its bytes.
 ///
 /// # Errors
 /// When the text is not this message in JSON, or its batch is far too long.
-pub fn json_to_grpc(message: MessageDescriptor, text: &[u8]) -> Result<Vec<u8>, Status> {
+pub fn json_to_grpc(message: MessageDescriptor, text: &[u8]) -> Result<Vec<u8>> {
     if has_more_entries(text, MAX_BATCH_ENTRIES) {
         return Err(too_many_entries("body", MAX_BATCH_ENTRIES));
     }
@@ -73,7 +73,7 @@ fn is_batch_field(key: &[u8]) -> bool {
         && serde_json::from_slice::<String>(key).is_ok_and(|it| BATCH_FIELDS.contains(&it.as_str()))
 }
 
-fn read_json(message: MessageDescriptor, text: &[u8]) -> Result<DynamicMessage, Status> {
+fn read_json(message: MessageDescriptor, text: &[u8]) -> Result<DynamicMessage> {
     let mut json = serde_json::Deserializer::from_slice(text);
     let message = DynamicMessage::deserialize(message, &mut json);
     let message = message.and_then(|message| json.end().map(|()| message));

@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
-use anyhow::{bail, ensure};
+use anyhow::{Result, bail, ensure};
 use interlock_node_transport::config::{
     Environment, MetricsConfig, RetiredKeys, accept, host_and_port,
 };
@@ -201,7 +201,7 @@ impl Config {
     ///
     /// # Errors
     /// When the file cannot be read, or settings or variables are invalid; names them all.
-    pub fn load(path: &Path) -> anyhow::Result<Self> {
+    pub fn load(path: &Path) -> Result<Self> {
         Self::load_with(path, &Environment::of_process())
     }
 
@@ -209,11 +209,11 @@ impl Config {
     ///
     /// # Errors
     /// As [`Self::load`].
-    pub fn load_file(path: &Path) -> anyhow::Result<Self> {
+    pub fn load_file(path: &Path) -> Result<Self> {
         Self::load_with(path, &Environment::default())
     }
 
-    fn load_with(path: &Path, environment: &Environment) -> anyhow::Result<Self> {
+    fn load_with(path: &Path, environment: &Environment) -> Result<Self> {
         let (config, settings) = inspection::read(path, environment)?;
         accept(config, &settings.faults)
     }
@@ -279,7 +279,7 @@ impl Config {
     ///
     /// # Errors
     /// If the store cannot be opened.
-    pub fn open_store(&self) -> anyhow::Result<Store> {
+    pub fn open_store(&self) -> Result<Store> {
         let cache_bytes = self.cache_mib.map_or(DEFAULT_CACHE_BYTES, |mib| mib << 20);
         Ok(Store::open_with_cache(
             &self.data,
@@ -325,7 +325,7 @@ impl Config {
         checks.into_iter().filter_map(Result::err)
     }
 
-    fn check_cache(&self) -> anyhow::Result<()> {
+    fn check_cache(&self) -> Result<()> {
         if let Some(mib) = self.cache_mib.filter(|mib| !CACHE_MIB.contains(mib)) {
             bail!(
                 "cache_mib: expected {} to {}, got {mib}",
@@ -336,7 +336,7 @@ impl Config {
         Ok(())
     }
 
-    fn check_contact(&self) -> anyhow::Result<()> {
+    fn check_contact(&self) -> Result<()> {
         let is_line =
             |text: &str| (1..=256).contains(&text.trim().len()) && !text.contains(char::is_control);
         ensure!(
@@ -346,7 +346,7 @@ impl Config {
         Ok(())
     }
 
-    fn check_content_keys(&self) -> anyhow::Result<()> {
+    fn check_content_keys(&self) -> Result<()> {
         let keys = self.content_keys();
         ensure!(
             !keys.starts_with(&self.data) && !self.data.starts_with(&keys),
@@ -373,12 +373,12 @@ mod tests {
 
     impl Config {
         /// Loads a file with the required keys and `more`.
-        pub(crate) fn with_keys(more: &str) -> anyhow::Result<Self> {
+        pub(crate) fn with_keys(more: &str) -> Result<Self> {
             load(&format!("{REQUIRED}{more}"))
         }
     }
 
-    fn load(text: &str) -> anyhow::Result<Config> {
+    fn load(text: &str) -> Result<Config> {
         let directory = tempfile::tempdir()?;
         let file = directory.path().join("node.toml");
         std::fs::write(&file, text)?;

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::charter::FirstCharter;
 use interlock_admin::secret::{new_secret, write_public, write_secret};
 use interlock_record::{Country, SigningKey};
@@ -25,7 +25,7 @@ pub(crate) fn found(
     mut first: FirstCharter,
     policy: &str,
     members: &[(&str, String)],
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let (host, ports) = match ports {
         Some(ports) => (Ipv4Addr::LOCALHOST, ports.collect()),
         None => (host(), free_ports(members.len())?),
@@ -67,7 +67,7 @@ pub(crate) fn configure(
     country: Country,
     time_zone: &str,
     settings: &str,
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let path = directory.join(member).join("node.toml");
     let config = format!(
         "charter = \"../charter.toml\"\nmember = \"{member}\"\nfeed_key = \"feed.key\"\n\
@@ -81,7 +81,7 @@ pub(crate) fn configure(
 ///
 /// # Errors
 /// When the system does not say where it is.
-pub(crate) fn program() -> anyhow::Result<Command> {
+pub(crate) fn program() -> Result<Command> {
     let path = std::env::current_exe().context("cannot tell where this program is")?;
     let mut command = Command::new(path);
     // They configure this machine's real node, whose data a simulation must not open.
@@ -109,7 +109,7 @@ fn host() -> Ipv4Addr {
 ///
 /// # Errors
 /// When there are none.
-fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
+fn free_ports(count: usize) -> Result<Vec<u16>> {
     let listeners: Result<Vec<TcpListener>, _> =
         (0..count).map(|_| TcpListener::bind((host(), 0))).collect();
     let listeners = listeners.context("cannot listen on loopback")?;

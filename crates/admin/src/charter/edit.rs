@@ -1,6 +1,7 @@
 //! A charter's document as text that is changed in place: what is not touched stays as people wrote
 //! it, comments and all.
 
+use anyhow::Result;
 use interlock_record::{FeedId, MemberId, Time};
 use interlock_rules::charter::{Charter, LastHead};
 use toml_edit::{ArrayOfTables, DocumentMut, InlineTable, Item, Table, Value, value};
@@ -23,7 +24,7 @@ impl NextDocument {
     ///
     /// # Errors
     /// When its text is not TOML.
-    pub fn after(previous: &Charter) -> anyhow::Result<Self> {
+    pub fn after(previous: &Charter) -> Result<Self> {
         let mut this = Self(without_admission_hint(previous).parse()?);
         this.0.remove("resolves");
         this.set("version", i64::from(previous.version) + 1);
@@ -77,7 +78,7 @@ impl NextDocument {
     ///
     /// # Errors
     /// When `policy` is not TOML.
-    pub fn set_policy(&mut self, policy: &str) -> anyhow::Result<()> {
+    pub fn set_policy(&mut self, policy: &str) -> Result<()> {
         let policy: DocumentMut = policy.parse()?;
         self.set("policy", policy.into_table());
         Ok(())
@@ -87,7 +88,7 @@ impl NextDocument {
     ///
     /// # Errors
     /// When `member` in the document is not a list of tables.
-    pub fn add_member(&mut self, member: &MemberLine) -> anyhow::Result<()> {
+    pub fn add_member(&mut self, member: &MemberLine) -> Result<()> {
         let member: DocumentMut = toml::to_string(member)?.parse()?;
         let mut member = member.into_table();
         apart(&mut member);
@@ -192,7 +193,7 @@ impl NextDocument {
 ///
 /// # Errors
 /// When the charter does not name the feed.
-pub fn is_deliberate_end(charter: &Charter, feed: FeedId) -> anyhow::Result<bool> {
+pub fn is_deliberate_end(charter: &Charter, feed: FeedId) -> Result<bool> {
     let mut document = NextDocument(charter.text.parse()?);
     let last = document.feed(feed)?.get("last").and_then(Item::as_value);
     let comment = last.and_then(|last| last.decor().suffix()?.as_str());

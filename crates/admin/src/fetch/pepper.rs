@@ -5,6 +5,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use anyhow::Result;
 use interlock_files::directory_of;
 use interlock_node::Config;
 use interlock_node::custody::peppers::PepperKey;
@@ -62,7 +63,7 @@ impl<'a> PepperFetch<'a> {
     ///
     /// # Errors
     /// When the configuration, the charter, a pepper or the feed key cannot be used.
-    pub fn prepare(path: &'a Path, out: Option<&'a Path>) -> anyhow::Result<Self> {
+    pub fn prepare(path: &'a Path, out: Option<&'a Path>) -> Result<Self> {
         let config = Config::load(path).map_err(bad_input)?;
         let is_overridden = config
             .variables
@@ -98,7 +99,7 @@ impl<'a> PepperFetch<'a> {
     ///
     /// # Errors
     /// When a file cannot be written.
-    pub async fn run(self, say: Say) -> anyhow::Result<FetchedPeppers> {
+    pub async fn run(self, say: Say) -> Result<FetchedPeppers> {
         let mut files = self.files;
         if let Some(signer) = self.signer {
             let absent: Vec<_> = self.wanted.iter().filter(|it| !it.file.exists()).collect();
@@ -153,8 +154,8 @@ fn wanted(
     charters: &Charters,
     files: &BTreeMap<PepperKey, PathBuf>,
     directory: &Path,
-) -> anyhow::Result<Vec<MissingPepper>> {
-    let check_of = |file: &Path| -> anyhow::Result<Option<Digest>> {
+) -> Result<Vec<MissingPepper>> {
+    let check_of = |file: &Path| -> Result<Option<Digest>> {
         let bytes = file
             .try_exists()?
             .then(|| secret(file, config.secret_access()))
@@ -201,7 +202,7 @@ async fn fetch(
     signer: Arc<dyn Signer>,
     wanted: &[&MissingPepper],
     say: Say,
-) -> anyhow::Result<BTreeMap<PathBuf, Secret>> {
+) -> Result<BTreeMap<PathBuf, Secret>> {
     let mut found: BTreeMap<PathBuf, Secret> = BTreeMap::new();
     let collect = |response: &JoinResponse| {
         found.extend(

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf, absolute};
 
+use anyhow::Result;
 use interlock_node::Config;
 use interlock_node::config::{Amount, LoansConfig};
 use interlock_record::{Country, MemberId, PublicKey};
@@ -55,7 +56,7 @@ pub(super) fn new_configuration(
     member: MemberId,
     country: Country,
     time_zone: &str,
-) -> anyhow::Result<DocumentMut> {
+) -> Result<DocumentMut> {
     let path = |path: &Path| Value::from(files.relative(path).display().to_string());
     let text = format!(
         "# Paths are relative to this file. docs/reference/configuration.md has all settings.
@@ -111,7 +112,7 @@ impl Settings {
     }
 
     /// Sets them in a node's configuration.
-    pub(super) fn apply(&self, files: &NodeFiles, config: &mut DocumentMut) -> anyhow::Result<()> {
+    pub(super) fn apply(&self, files: &NodeFiles, config: &mut DocumentMut) -> Result<()> {
         if let Some(listen) = self.api_listen {
             set(config, "api", "listen", listen.to_string());
         }
@@ -163,7 +164,7 @@ impl Settings {
     ///
     /// # Errors
     /// When a file cannot be used, or the node would not start. The configuration is then unchanged.
-    pub fn update(&self, files: &NodeFiles) -> anyhow::Result<bool> {
+    pub fn update(&self, files: &NodeFiles) -> Result<bool> {
         let path = files.config();
         let mut config: DocumentMut = read_toml_text(&path)?.parse()?;
         let before = config.to_string();
@@ -188,7 +189,7 @@ pub(super) fn refusal(error: &anyhow::Error) -> Failure {
 }
 
 impl CounterTable {
-    fn read(file: &Path) -> anyhow::Result<Self> {
+    fn read(file: &Path) -> Result<Self> {
         let wrong = |why: &str| Failure::bad_input(format!("{}: {why}", file.display()));
         // The whole error would quote a line, and the file may be a secret key.
         let CounterFile { counter } = toml::from_str(&read_toml_text(file)?).map_err(|error| {
@@ -213,8 +214,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_service_has_one_api_address_and_writes_only_to_its_state_directory() -> anyhow::Result<()>
-    {
+    fn a_service_has_one_api_address_and_writes_only_to_its_state_directory() -> Result<()> {
         let files = NodeFiles::service();
         let directory = tempfile::tempdir()?;
         let path = directory.path().join("node.toml");

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 
 use super::owner::Owner;
 
@@ -31,7 +31,7 @@ impl NewFiles {
     }
 
     /// Makes a directory, unless it is there, that only its owner can read.
-    pub(super) fn directory(&mut self, path: &Path) -> anyhow::Result<()> {
+    pub(super) fn directory(&mut self, path: &Path) -> Result<()> {
         if let Ok(metadata) = path.metadata()
             && metadata.is_dir()
         {
@@ -60,15 +60,15 @@ impl NewFiles {
     pub(super) fn file(
         &mut self,
         path: &Path,
-        write: impl FnOnce(&Path) -> anyhow::Result<()>,
-    ) -> anyhow::Result<()> {
+        write: impl FnOnce(&Path) -> Result<()>,
+    ) -> Result<()> {
         write(path)?;
         self.made.push(path.to_owned());
         Ok(())
     }
 
     /// Keeps all of it, and gives it to its owner.
-    pub(super) fn keep(mut self) -> anyhow::Result<()> {
+    pub(super) fn keep(mut self) -> Result<()> {
         if let Some(owner) = self.owner {
             self.made
                 .iter()

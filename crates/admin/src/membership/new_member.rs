@@ -3,6 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use interlock_node::Config;
 use interlock_record::{Country, MemberId, PublicKey, SigningKey};
 use interlock_rules::charter::{BORROWER_CONTACT_RULES, Charter};
@@ -68,7 +69,7 @@ impl NewKey {
         SigningKey::from_seed(*self.seed).public()
     }
 
-    fn write(&self, new: &mut NewFiles) -> anyhow::Result<()> {
+    fn write(&self, new: &mut NewFiles) -> Result<()> {
         let Self {
             directory,
             name,
@@ -95,7 +96,7 @@ impl NewMember {
         files: NodeFiles,
         settings: &Settings,
         charter: Option<&Charter>,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         let mut configuration =
             new_configuration(&files, details.id, details.country, &details.time_zone)?;
         settings.apply(&files, &mut configuration)?;
@@ -143,10 +144,7 @@ impl NewMember {
     }
 
     /// Writes all of it, or nothing: keys, what `others` writes, and the configuration.
-    pub(super) fn write(
-        &self,
-        others: impl FnOnce(&mut NewFiles) -> anyhow::Result<()>,
-    ) -> anyhow::Result<()> {
+    pub(super) fn write(&self, others: impl FnOnce(&mut NewFiles) -> Result<()>) -> Result<()> {
         let mut new = NewFiles::of(self.owner);
         let write = |new: &mut NewFiles| {
             new.directory(&self.files.state)?;

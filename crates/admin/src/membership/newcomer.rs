@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use anyhow::Result;
 use interlock_node::Config;
 use interlock_node::config::PepperFiles;
 use interlock_node::peers::joining::{JoinResponse, NoAnswer, ask_members};
@@ -40,7 +41,7 @@ impl<'a> Newcomer<'a> {
     ///
     /// # Errors
     /// When either is missing or invalid.
-    pub fn read(files: &'a NodeFiles) -> anyhow::Result<Self> {
+    pub fn read(files: &'a NodeFiles) -> Result<Self> {
         let config = Config::load(&files.config()).map_err(bad_input)?;
         let feed = FeedId::new(config.member, config.feed);
         if matches!(config.charter.try_exists(), Ok(false)) {
@@ -74,7 +75,7 @@ impl<'a> Newcomer<'a> {
     ///
     /// # Errors
     /// When the feed key is lost, cannot be opened, or is not the one in the charter.
-    pub fn signer(&self) -> anyhow::Result<Option<Arc<dyn Signer>>> {
+    pub fn signer(&self) -> Result<Option<Arc<dyn Signer>>> {
         if self.has_all() {
             return Ok(None);
         }
@@ -91,7 +92,7 @@ impl<'a> Newcomer<'a> {
         signer: Option<Arc<dyn Signer>>,
         say: Say,
         word: Word,
-    ) -> anyhow::Result<Result<Step, String>> {
+    ) -> Result<Result<Step, String>> {
         let member = self.feed.member.to_string();
         let pepper = match &self.config.pepper {
             PepperFiles::One(pepper) if !self.has_all() => pepper,
@@ -191,14 +192,14 @@ impl<'a> Newcomer<'a> {
     }
 
     /// Verifies the versions that a member has sent.
-    fn chain_in(&self, response: &JoinResponse) -> anyhow::Result<Chain> {
+    fn chain_in(&self, response: &JoinResponse) -> Result<Chain> {
         let mut signed = vec![self.known.signed[0].clone()];
         signed.extend(response.charters.iter().cloned());
         Chain::verify(response.from.as_str(), signed)
     }
 
     /// How the node of a member does, if it runs.
-    async fn running(&self, member: String, word: Word) -> anyhow::Result<Step> {
+    async fn running(&self, member: String, word: Word) -> Result<Step> {
         let charter = self.known.charters.newest();
         let address = charter
             .members
@@ -221,7 +222,7 @@ impl<'a> Newcomer<'a> {
     }
 
     /// Whether the feed's key is here, and is the one that the charter names.
-    fn check_key(&self) -> anyhow::Result<()> {
+    fn check_key(&self) -> Result<()> {
         let Some(path) = &self.config.feed_key else {
             return Ok(());
         };
@@ -294,7 +295,7 @@ impl<'a> Newcomer<'a> {
 ///
 /// # Errors
 /// When it is no valid chain, and no first version.
-pub fn read_chain(file: &Path) -> anyhow::Result<Chain> {
+pub fn read_chain(file: &Path) -> Result<Chain> {
     match CharterFile::read(file)? {
         CharterFile::Chain(chain) => Ok(chain),
         CharterFile::Document(first) if first.version == 1 => {

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use anyhow::Result;
 use interlock_record::{ConsortiumId, hex};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -29,7 +30,7 @@ impl NewMember {
     ///
     /// # Errors
     /// When the members would have to refuse the request, or a file cannot be written. Nothing is left then.
-    pub fn request_to_join(&self, chain: &Chain) -> anyhow::Result<Step> {
+    pub fn request_to_join(&self, chain: &Chain) -> Result<Step> {
         let member = self.line.id;
         let next = with_member(chain.charters.newest(), &self.line)?;
         let request = JoinRequest {
@@ -62,7 +63,7 @@ impl JoinRequest {
     ///
     /// # Errors
     /// When it is no request, or one for another consortium.
-    pub fn read(file: &Path, consortium: Option<ConsortiumId>) -> anyhow::Result<Self> {
+    pub fn read(file: &Path, consortium: Option<ConsortiumId>) -> Result<Self> {
         let name = file.display();
         let text = read_toml_text(file)?;
         let request: Self = toml::from_str(&text).map_err(|error| {
@@ -81,7 +82,7 @@ impl JoinRequest {
     }
 
     /// The text of the file.
-    fn text(&self) -> anyhow::Result<String> {
+    fn text(&self) -> Result<String> {
         let id = self.member.id;
         Ok(format!(
             "# {id} asks to join a consortium. A member proposes it:\n#   interlock charter propose --join {id}.join --publish\n\n{}",
@@ -93,7 +94,7 @@ impl JoinRequest {
     ///
     /// # Errors
     /// When the request cannot be written as TOML.
-    pub fn fingerprint(&self) -> anyhow::Result<String> {
+    pub fn fingerprint(&self) -> Result<String> {
         let digest = hex(&Sha256::digest(toml::to_string(self)?)[..8]);
         let groups: Vec<&str> = (0..4).map(|at| &digest[at * 4..at * 4 + 4]).collect();
         Ok(groups.join(" "))

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_client::Client;
 use interlock_node::Config;
 use interlock_node::custody::key_file::{EncryptedKey, KeyFile};
@@ -43,7 +43,7 @@ impl Files {
     ///
     /// # Errors
     /// When it is invalid.
-    pub fn load(path: PathBuf) -> anyhow::Result<Self> {
+    pub fn load(path: PathBuf) -> Result<Self> {
         let config = Config::load(&path).map_err(bad_input)?;
         Ok(Self { path, config })
     }
@@ -52,7 +52,7 @@ impl Files {
     ///
     /// # Errors
     /// When it does not answer.
-    pub async fn node(&self) -> anyhow::Result<Client> {
+    pub async fn node(&self) -> Result<Client> {
         node_of(&self.config).await?.ok_or_else(|| {
             let path = self.path.display();
             let message = format!("the node of {path} does not answer: start it, or use --node");
@@ -69,7 +69,7 @@ impl Files {
         self.path.with_file_name("key-rotation.toml")
     }
 
-    pub(super) fn read_plan(&self) -> anyhow::Result<Option<Plan>> {
+    pub(super) fn read_plan(&self) -> Result<Option<Plan>> {
         if !self.plan().try_exists()? {
             return Ok(None);
         }
@@ -78,7 +78,7 @@ impl Files {
             .map_err(|error| self.conflict(error.message()))
     }
 
-    pub(super) fn write_plan(&self, plan: &Plan) -> anyhow::Result<()> {
+    pub(super) fn write_plan(&self, plan: &Plan) -> Result<()> {
         self.write_text(&self.plan(), &toml::to_string(plan)?)
     }
 
@@ -91,12 +91,12 @@ impl Files {
         .into()
     }
 
-    pub(super) fn write_text(&self, path: &Path, text: &str) -> anyhow::Result<()> {
+    pub(super) fn write_text(&self, path: &Path, text: &str) -> Result<()> {
         replace(path, &self.path, |new| write_public(new, text))
     }
 
     /// Generates a key beside the old one, unless an interrupted run has. Returns the plan's fields.
-    pub(super) fn generate_key(&self, feed: u32) -> anyhow::Result<(PublicKey, Option<String>)> {
+    pub(super) fn generate_key(&self, feed: u32) -> Result<(PublicKey, Option<String>)> {
         let old = self.config.feed_key.as_deref().ok_or_else(|| {
             Failure::usage(
                 "a signer holds the key: generate the new one there, and pass --public-key",
@@ -134,12 +134,7 @@ impl Files {
 
     /// Prepares the configuration for a feed, and with a `key_file` switches to it. Leaves it
     /// unchanged if the node would not start.
-    pub(super) fn switch(
-        &self,
-        chain: &Chain,
-        feed: FeedId,
-        key_file: Option<&str>,
-    ) -> anyhow::Result<()> {
+    pub(super) fn switch(&self, chain: &Chain, feed: FeedId, key_file: Option<&str>) -> Result<()> {
         let mut document: DocumentMut = read_toml_text(&self.path)?.parse()?;
         set(
             &mut document,
@@ -173,14 +168,14 @@ impl Files {
         })
     }
 
-    pub(super) fn finish(&self, chain: &Chain) -> anyhow::Result<()> {
+    pub(super) fn finish(&self, chain: &Chain) -> Result<()> {
         self.export(chain)?;
         Ok(fs::remove_file(self.plan())?)
     }
 
     /// Updates the chain file, which a reinstalled node and joining members need. A founding
     /// document is kept, and the chain goes beside the configuration.
-    fn export(&self, chain: &Chain) -> anyhow::Result<PathBuf> {
+    fn export(&self, chain: &Chain) -> Result<PathBuf> {
         let path = match CharterFile::read(&self.config.charter)? {
             CharterFile::Chain(_) => self.config.charter.clone(),
             CharterFile::Document(_) => self.path.with_file_name("charter-chain.json"),

@@ -3,7 +3,7 @@
 mod files;
 mod step;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_client::{Client, Remarks};
 use interlock_record::{FeedId, PublicKey};
 use interlock_rules::charter::{Charter, Feed};
@@ -34,7 +34,7 @@ impl Rotation {
     ///
     /// # Errors
     /// When the node does not answer, or is not that of the files.
-    pub async fn open(files: Files, node: Client, effective_from: Moment) -> anyhow::Result<Self> {
+    pub async fn open(files: Files, node: Client, effective_from: Moment) -> Result<Self> {
         let chain = Chain::fetch(&node).await?;
         let status = node.call(&v1::GetStatusRequest {}).await?;
 
@@ -89,7 +89,7 @@ impl Rotation {
     }
 
     /// Resumes the rotation in progress, or begins one.
-    fn plan(&self, public_key: Option<PublicKey>) -> anyhow::Result<Plan> {
+    fn plan(&self, public_key: Option<PublicKey>) -> Result<Plan> {
         if let Some(plan) = self.files.read_plan()? {
             if public_key.is_some_and(|key| key != plan.public_key) {
                 return Err(self
@@ -150,7 +150,7 @@ impl Rotation {
         public_key: Option<PublicKey>,
         say: Say,
         word: Word,
-    ) -> anyhow::Result<Progress> {
+    ) -> Result<Progress> {
         let plan = self.plan(public_key)?;
         let old = self.id(plan.old_feed);
         let old_feed = self.charter().feed(old);
@@ -232,7 +232,7 @@ impl Rotation {
             .collect()
     }
 
-    async fn switch(&self, plan: &Plan, new: FeedId, say: Say) -> anyhow::Result<Step> {
+    async fn switch(&self, plan: &Plan, new: FeedId, say: Say) -> Result<Step> {
         if self.files.config.feed == new.number.0 {
             return Ok(Step::Restart);
         }
@@ -254,7 +254,7 @@ impl Rotation {
     }
 
     /// Peers reject the new key until they have its version, so one must have it to pass it on.
-    async fn awaited_peers(&self, say: Say) -> anyhow::Result<Option<String>> {
+    async fn awaited_peers(&self, say: Say) -> Result<Option<String>> {
         let version = self.charter().version;
         let peers = self.node.call(&v1::ListPeersRequest {}).await?.peers;
         let (informed, awaited): (Vec<_>, Vec<_>) = peers
@@ -279,7 +279,7 @@ impl Rotation {
     }
 
     /// Writes the next version. A draft that is still right is kept: it may have been signed.
-    fn draft(&self, id: FeedId, feed: &Feed) -> anyhow::Result<Draft> {
+    fn draft(&self, id: FeedId, feed: &Feed) -> Result<Draft> {
         let previous = self.charter();
         let file = self.files.draft(previous.version + 1);
         let existing = file

@@ -10,7 +10,7 @@ use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Context as _, anyhow};
+use anyhow::{Context as _, Result, anyhow};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use interlock_client::{Client, Error};
@@ -52,7 +52,7 @@ impl Bundle {
         unit: Option<String>,
         since: Span,
         version: &str,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         let config = Config::load(path);
         let mut bundle = Self::default();
         bundle.add("findings.txt", findings(path).await);
@@ -102,7 +102,7 @@ impl Bundle {
         archive.into_inner()?.finish()?.sync_all()
     }
 
-    fn add(&mut self, name: &'static str, text: anyhow::Result<String>) {
+    fn add(&mut self, name: &'static str, text: Result<String>) {
         // What is missing says something too.
         let text = text.unwrap_or_else(|error| {
             let why = format!("{:#}", with_advice(error));
@@ -114,7 +114,7 @@ impl Bundle {
     }
 }
 
-async fn findings(config: &Path) -> anyhow::Result<String> {
+async fn findings(config: &Path) -> Result<String> {
     let (findings, _) = examine(config).await?;
     let mut lines = findings
         .into_iter()
@@ -124,7 +124,7 @@ async fn findings(config: &Path) -> anyhow::Result<String> {
 
 /// The settings without the comments beside them, and of a signer's command the program alone: both may say more than
 /// is meant for others.
-fn configuration(path: &Path) -> anyhow::Result<String> {
+fn configuration(path: &Path) -> Result<String> {
     let mut settings = Environment::of_process().settings::<Config>(ConfigFile::Node, path)?;
     let command = settings
         .get_mut("signer")
@@ -156,7 +156,7 @@ fn system(version: &str) -> String {
     text
 }
 
-fn json(response: Result<impl Serialize, Error>) -> anyhow::Result<String> {
+fn json(response: Result<impl Serialize, Error>) -> Result<String> {
     Ok(serde_json::to_string_pretty(&response?)?)
 }
 
@@ -198,7 +198,7 @@ const SHOWN: [&str; 31] = [
     "until",
 ];
 
-async fn journal(node: &Client, since: Span) -> anyhow::Result<String> {
+async fn journal(node: &Client, since: Span) -> Result<String> {
     let since = Some(timestamp(now().minus(since)));
     let request = v1::WatchJournalRequest {
         since,
@@ -231,7 +231,7 @@ async fn journal(node: &Client, since: Span) -> anyhow::Result<String> {
 }
 
 /// The metrics as Prometheus reads them.
-fn metrics_at(listen: SocketAddr) -> anyhow::Result<String> {
+fn metrics_at(listen: SocketAddr) -> Result<String> {
     let mut stream = TcpStream::connect_timeout(&listen, METRICS_TIMEOUT)?;
     stream.set_read_timeout(Some(METRICS_TIMEOUT))?;
     write!(stream, "GET /metrics HTTP/1.0\r\nHost: {listen}\r\n\r\n")?;

@@ -8,7 +8,7 @@ use interlock_engine::local::{IdentifierTags, Mode, Profile};
 use interlock_node::sentences::sentence;
 use interlock_record::{Activity, ActivityKind, Measure, SubjectTag, Time};
 use interlock_wire::{Diagnose as _, Violations, timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::drafts::{check_encoding, journey, observed_at};
 use super::feeds::check_without_counter;
@@ -176,7 +176,7 @@ impl ActivitiesService {
         mut request: v1::CheckApplicationRequest,
         kind: ActivityKind,
         origin: &Origin,
-    ) -> Result<v1::CheckApplicationResponse, Status> {
+    ) -> Result<v1::CheckApplicationResponse> {
         let resolver = self
             .resolver(Names::default().applicants(&request.applicant))
             .await?;
@@ -232,7 +232,7 @@ pub(super) async fn read_applicant(
     node: &ReadContext,
     application: &Application,
     at: Time,
-) -> Result<(ApplicantRows, FeedFindings), Status> {
+) -> Result<(ApplicantRows, FeedFindings)> {
     let borrower = application.applicant.borrower.clone();
     let wants_attributes = application.wants_attributes;
     node.read_memory_first(1, move |node, ledger, _| {

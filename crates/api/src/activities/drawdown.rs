@@ -1,7 +1,7 @@
 //! What `CheckDrawdown` adds to an application check: the borrower must have a running loan that this
 //! member has shared. `counter/drawdown.rs` checks that at the counter. Without one, any loan will do.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::IdentifierTags;
 use interlock_record::SubjectTag;
 use interlock_wire::{ErrorReason, refusal, v1};
@@ -46,7 +46,7 @@ pub(super) fn reported_borrower(
     node: &ReadContext,
     number: &str,
     tags: &[SubjectTag],
-) -> Result<Vec<IdentifierTags>, LedgerError> {
+) -> Result<Vec<IdentifierTags>> {
     let loan = node.stored_loan(number)?.filter(|it| it.is_running);
     let identifiers = loan.map_or_default(|it| it.identifiers());
 

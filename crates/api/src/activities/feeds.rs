@@ -9,7 +9,7 @@ use interlock_node::counter::unavailable;
 use interlock_record::{ActivityKind, Dispute, Statement, WithdrawCause};
 use interlock_rules::evidence::is_mistake;
 use interlock_wire::{timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::check::{Application, decide_application, read_applicant};
 use super::keeping::keep_check;
@@ -28,7 +28,7 @@ pub(super) const NEEDS_COUNTER: &str = "applications and loans are shared only t
 pub(super) async fn check_without_counter(
     node: &ReadContext,
     application: Application,
-) -> Result<v1::CheckApplicationResponse, Status> {
+) -> Result<v1::CheckApplicationResponse> {
     if node.counter_context.lacks_counter() {
         return Err(unavailable(LACKS_COUNTER));
     }
@@ -57,7 +57,7 @@ impl WriteContext {
         mut request: Option<IdempotencyKey>,
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
-    ) -> Result<v1::CloseActivityResponse, Status> {
+    ) -> Result<v1::CloseActivityResponse> {
         let is_mistaken =
             move |it: &OwnCase| is_mistake(cause) && it.kind != Some(ActivityKind::Granted);
 
@@ -107,7 +107,7 @@ impl WriteContext {
         request: Option<IdempotencyKey>,
         dispute: ActivityDispute,
         person: Actor,
-    ) -> Result<v1::DisputeActivityResponse, Status> {
+    ) -> Result<v1::DisputeActivityResponse> {
         let published = self
             .publish_some(
                 origin,
@@ -152,7 +152,7 @@ pub(crate) async fn disputes_in_feeds(
         ground,
         shared,
     }: ActivityDispute,
-) -> Result<Vec<Draft>, Status> {
+) -> Result<Vec<Draft>> {
     let at = node.now();
     read_store(node, move |node| {
         let mut disputes = Vec::new();

@@ -1,7 +1,7 @@
 //! Stores the result of a check, for explanations and reports. It is the same with and without a counter.
 
 use interlock_engine::ledger::rows::{CheckRow, StatementRow};
-use interlock_engine::ledger::{Column, LedgerError};
+use interlock_engine::ledger::{Column, Result};
 use interlock_engine::local::{Mode, Profile};
 use interlock_node::checks::note_degradation;
 use interlock_record::{Measure, StatementId, SubjectTag, Time};
@@ -28,7 +28,7 @@ pub(super) fn feed_findings(
     evidence: &PersonEvidence,
     profile: &Profile,
     at: Time,
-) -> Result<FeedFindings, LedgerError> {
+) -> Result<FeedFindings> {
     let charters = node.charters.now();
     let own_view = node.own_view();
     let setting = EvaluationContext::member(node.me, &own_view.policies, &charters);

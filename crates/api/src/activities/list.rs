@@ -2,7 +2,7 @@
 
 use interlock_engine::replica::numbered_activities;
 use interlock_wire::v1;
-use tonic::Status;
+use tonic::Result;
 
 use crate::queries::records::verified_record;
 use crate::requests::checked;
@@ -16,7 +16,7 @@ pub(super) const STATEMENTS_PER_PAGE: u64 = 10_000;
 pub(super) async fn list_own_activity(
     node: &ReadContext,
     page_token: &str,
-) -> Result<v1::ListActivityResponse, Status> {
+) -> Result<v1::ListActivityResponse> {
     let after = if page_token.is_empty() {
         Ok(0)
     } else {

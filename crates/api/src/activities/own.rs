@@ -1,6 +1,6 @@
 //! This member's own applications and loans, found by their numbers.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{CheckRow, LoanCheckRow};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::activities_of_case;
@@ -74,7 +74,7 @@ pub(super) fn add_loan_identifiers(
     node: &ReadContext,
     borrower: &mut Borrower,
     number: &str,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let Some(loan) = node.stored_loan(number)? else {
         return Ok(());
     };
@@ -103,7 +103,7 @@ pub(super) fn add_loan_identifiers(
 pub(super) fn with_loan_identifiers(
     node: &ReadContext,
     mut drafts: Vec<Draft>,
-) -> Result<Vec<Draft>, LedgerError> {
+) -> Result<Vec<Draft>> {
     for draft in &mut drafts {
         if let Statement::Activity(activity) = &draft.statement
             && activity.kind == ActivityKind::Granted
@@ -122,7 +122,7 @@ pub(super) fn with_loan_identifiers(
 pub(super) fn kept_applications(
     node: &ReadContext,
     case: &OwnCase,
-) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
+) -> Result<Vec<(SubjectTag, StatementId, Time)>> {
     let tags: Vec<_> = node.expand(case.borrower.clone())?.tags().collect();
     let unrecorded = CheckRow::unrecorded_id(&case.case_ref);
     let mut found = Vec::new();
@@ -144,7 +144,7 @@ pub(super) fn kept_applications(
 pub(super) fn kept_drawdowns(
     node: &ReadContext,
     case: &OwnCase,
-) -> Result<Vec<(SubjectTag, StatementId, Time)>, LedgerError> {
+) -> Result<Vec<(SubjectTag, StatementId, Time)>> {
     let mut borrower = node.expand(case.borrower.clone())?;
     add_loan_identifiers(node, &mut borrower, &case.case_ref)?;
     let tags: Vec<_> = borrower.tags().collect();
@@ -164,7 +164,7 @@ pub(super) fn add_withdrawals(
     case: OwnCase,
     cause: WithdrawCause,
     drafts: &mut Vec<Draft>,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let borrower = node.expand(case.borrower)?;
 
     for tag in borrower.tags() {

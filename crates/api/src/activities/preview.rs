@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{DecisionRow, ImportRow};
 use interlock_engine::replica::{
     ActivityChange, ActivityState, StoredActivity, UndoScope, WriteMode,
@@ -144,7 +144,7 @@ fn read_changes(
 fn changes_with_loan_identifiers(
     node: &ReadContext,
     mut changes: Vec<Change>,
-) -> Result<Vec<Change>, LedgerError> {
+) -> Result<Vec<Change>> {
     for (borrower, change) in &mut changes {
         let number = match &*change {
             ActivityChange::Record(it) if it.kind == ActivityKind::Granted => it.case_ref.as_ref(),
@@ -254,7 +254,7 @@ fn activity_drafts(
     node: &ReadContext,
     changes: Vec<(Borrower, ActivityChange)>,
     undo: Option<&ImportRow>,
-) -> Result<(Vec<PreviewedActivity>, Vec<Draft>), LedgerError> {
+) -> Result<(Vec<PreviewedActivity>, Vec<Draft>)> {
     let charters = node.charters.now();
     let mut undo = undo.map(|it| UndoScope::new(&node.store, it));
     let reader = node.evidence_reader(&charters);
@@ -290,7 +290,7 @@ fn activity_drafts(
 }
 
 /// The consortium's most severe measure on these tags.
-fn announced(node: &ReadContext, tags: &[SubjectTag], at: Time) -> Result<Measure, LedgerError> {
+fn announced(node: &ReadContext, tags: &[SubjectTag], at: Time) -> Result<Measure> {
     tags.iter()
         .filter(|tag| !node.store.lacks_tag(**tag))
         .try_fold(Measure::None, |most, tag| {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_engine::replica::{SubjectEvidence, own_case_number};
 use interlock_node::access::Caller;
@@ -24,7 +24,7 @@ impl ReadContext {
         &self,
         row: &PendingChangeRow,
         all: &PersonEvidence,
-    ) -> Result<BTreeSet<StatementId>, LedgerError> {
+    ) -> Result<BTreeSet<StatementId>> {
         let mut ids = BTreeSet::new();
         for id in pending_statements(row).iter().filter_map(Statement::target) {
             for known in all.values() {
@@ -49,7 +49,7 @@ pub(crate) fn approvals_of(
     borrower: &Borrower,
     evidence: &PersonEvidence,
     caller: &Caller,
-) -> Result<Vec<v1::Approval>, LedgerError> {
+) -> Result<Vec<v1::Approval>> {
     let mut rows = requests(context)?;
 
     // A refusal of everything that the brake holds names nobody.
@@ -99,7 +99,7 @@ pub(crate) fn is_requester(
     context: &ReadContext,
     caller: &Caller,
     entry: &v1::AuditEntry,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let request = context.audit_entry(entry.approval)?;
     Ok(caller.person() == Some(request.person.as_str()))
 }
@@ -110,7 +110,7 @@ fn copy_of_flag(
     known: &SubjectEvidence,
     index: usize,
     other: &SubjectEvidence,
-) -> Result<Option<usize>, LedgerError> {
+) -> Result<Option<usize>> {
     let named = &known.evidence.flags[index];
     let mut copies = Vec::new();
     for (place, flag) in other.evidence.flags.iter().enumerate() {
@@ -138,7 +138,7 @@ pub(crate) fn add_pending_answers(
     context: &ReadContext,
     disputes: &mut [v1::OpenDispute],
     at: Time,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     for row in PendingChangeRow::pending(&context.store, at)? {
         for id in answered_by(&row) {
             let Some(open) = context.dispute_row_of(id, at)? else {

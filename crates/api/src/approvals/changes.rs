@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{ImportRow, PendingChangeRow, measure};
 use interlock_engine::local::{Actor, IdentifierTags, ManualAction, RegistrationKind};
 use interlock_engine::replica::{
@@ -37,7 +37,7 @@ pub(super) fn pending_change(
     context: &ReadContext,
     row: &PendingChangeRow,
     limit: usize,
-) -> Result<v1::Approval, LedgerError> {
+) -> Result<v1::Approval> {
     let stored = &row.change;
     let write = change_of(row);
     let count = write.as_ref().map_or(0, Write::items)
@@ -80,9 +80,7 @@ pub(super) fn pending_change(
 }
 
 /// The ids of the requests that report a loan with `new_facts`, by loan number. Blocks.
-pub(crate) fn pending_reinstatements(
-    context: &ReadContext,
-) -> Result<BTreeMap<String, u64>, LedgerError> {
+pub(crate) fn pending_reinstatements(context: &ReadContext) -> Result<BTreeMap<String, u64>> {
     let mut requests = BTreeMap::new();
     for row in PendingChangeRow::pending(&context.store, context.now())? {
         if let Some(Write::Loans(batch)) = change_of(&row) {
@@ -117,17 +115,13 @@ pub(super) async fn pending_recall(
 pub(super) fn first_borrower(
     context: &ReadContext,
     row: &PendingChangeRow,
-) -> Result<Option<Borrower>, LedgerError> {
+) -> Result<Option<Borrower>> {
     Ok(pending_items(context, row, 1)?
         .pop()
         .and_then(|(_, identifiers)| borrower(identifiers)))
 }
 
-fn pending_items(
-    context: &ReadContext,
-    row: &PendingChangeRow,
-    limit: usize,
-) -> Result<Vec<Item>, LedgerError> {
+fn pending_items(context: &ReadContext, row: &PendingChangeRow, limit: usize) -> Result<Vec<Item>> {
     match change_of(row) {
         Some(Write::Statements { drafts, .. }) => drafts
             .into_iter()
@@ -206,7 +200,7 @@ fn pending_statement(
         terms,
         ..
     }: SaltedDraft,
-) -> Result<Item, LedgerError> {
+) -> Result<Item> {
     let mut item = v1::PendingItem::default();
     let mut subject = statement.subject();
     let mut id_type = None;
@@ -276,11 +270,7 @@ fn pending_statement(
     Ok((item, borrower))
 }
 
-fn pending_report(
-    context: &ReadContext,
-    report: LoanReport,
-    is_backfill: bool,
-) -> Result<Item, LedgerError> {
+fn pending_report(context: &ReadContext, report: LoanReport, is_backfill: bool) -> Result<Item> {
     let stored = context.loan_identifiers(&report.loan)?;
     let term = if report.correction {
         CORRECTION
@@ -327,7 +317,7 @@ fn pending_customer(
     context: &ReadContext,
     customer: CustomerDraft,
     kind: RegistrationKind,
-) -> Result<Item, LedgerError> {
+) -> Result<Item> {
     let identifiers = customer.row().identifier_tags(context.epoch());
     let stored = registered_identifiers(context, &customer.reference)?;
     let item = v1::PendingItem {
@@ -346,10 +336,7 @@ fn pending_customer(
     Ok((item, identifiers))
 }
 
-fn registered_identifiers(
-    context: &ReadContext,
-    reference: &str,
-) -> Result<Vec<IdentifierTags>, LedgerError> {
+fn registered_identifiers(context: &ReadContext, reference: &str) -> Result<Vec<IdentifierTags>> {
     Ok(context
         .customer(reference)?
         .unwrap_or_default()

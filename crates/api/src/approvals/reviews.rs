@@ -1,6 +1,6 @@
 //! Finds the confirmations and refusals of queued measures that wait for a second person.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_record::{SubjectTag, Time};
 use interlock_wire::v1;
@@ -18,7 +18,7 @@ pub(crate) struct PendingReviews {
 
 impl PendingReviews {
     /// Blocks.
-    pub(crate) fn read(node: &ReadContext, at: Time) -> Result<Self, LedgerError> {
+    pub(crate) fn read(node: &ReadContext, at: Time) -> Result<Self> {
         let mut reviews = Self::default();
         for row in PendingChangeRow::pending(&node.store, at)? {
             if row.change.keeps_braked {
@@ -41,11 +41,7 @@ impl PendingReviews {
     }
 
     /// The request that answers a subject's queued measure, or 0. Blocks.
-    pub(crate) fn answer_to(
-        &self,
-        node: &ReadContext,
-        subject: SubjectTag,
-    ) -> Result<u64, LedgerError> {
+    pub(crate) fn answer_to(&self, node: &ReadContext, subject: SubjectTag) -> Result<u64> {
         if self.is_empty() {
             return Ok(0);
         }

@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::{Ledger, Result};
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{record_at, subject_evidence};
 use interlock_record::Time;
@@ -23,7 +23,7 @@ pub struct FirstRecord(Mutex<Option<(Time, Instant)>>);
 
 impl FirstRecord {
     /// [`Time::MAX`] while there is no record.
-    fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time, LedgerError> {
+    fn time(&self, ledger: &dyn Ledger, charters: &Charters) -> Result<Time> {
         let cache = || lock(&self.0);
         if let Some((time, _)) = cache().filter(|(_, read)| read.elapsed() < FIRST_RECORD_TTL) {
             return Ok(time);
@@ -49,7 +49,7 @@ impl ReadContext {
         ledger: &dyn Ledger,
         profile: &Profile,
         at: Time,
-    ) -> Result<Option<v1::Attributes>, LedgerError> {
+    ) -> Result<Option<v1::Attributes>> {
         let charters = self.charters.now();
         let documents = profile
             .identifiers
@@ -57,7 +57,7 @@ impl ReadContext {
             .filter(|it| it.id_type.is_none() || it.is_document());
         let read = |tag| Ok(subject_evidence(ledger, &charters, tag)?.evidence);
         let tags = documents.flat_map(|it| it.all.iter().copied());
-        let evidence = tags.map(read).collect::<Result<Vec<_>, LedgerError>>()?;
+        let evidence = tags.map(read).collect::<Result<Vec<_>>>()?;
         if evidence.is_empty() {
             return Ok(None);
         }

@@ -12,7 +12,7 @@ use interlock_record::characters::ascii_form;
 use interlock_record::{Country, IdType, Normalised, marked_as_bvn, normalise_in};
 use interlock_types::audit::MAX_WHY_BYTES;
 use interlock_wire::{Violations, v1};
-use tonic::Status;
+use tonic::Result;
 use zeroize::Zeroizing;
 
 use super::references::parts;
@@ -45,7 +45,7 @@ impl Resolver {
     }
 
     /// The same for what goes into the audit log: the call's reason header, and its fields `why` and `by`, if any.
-    pub(crate) fn check_audited(&self, origin: &Origin, why_and_by: &[&str]) -> Result<(), Status> {
+    pub(crate) fn check_audited(&self, origin: &Origin, why_and_by: &[&str]) -> Result<()> {
         let mut violations = Violations::default();
         let fields = ["why", "by"].into_iter().zip(why_and_by.iter().copied());
         for (field, text) in fields.chain(origin.reason().map(|text| ("why", text))) {

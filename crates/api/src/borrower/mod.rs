@@ -17,7 +17,7 @@ mod suppressed_measure;
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::{Ledger, Result};
 use interlock_engine::local::{IdentifierTags, Profile};
 use interlock_engine::replica::{SubjectEvidence, subject_evidence};
 use interlock_record::{SubjectTag, Time};
@@ -107,16 +107,12 @@ impl Borrower {
 
 impl ReadContext {
     /// Reads a borrower's rows, including those of the registered customer. Blocks.
-    pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile, LedgerError> {
+    pub(super) fn profile(&self, borrower: &Borrower) -> Result<Profile> {
         self.profile_in(&self.store, borrower)
     }
 
     /// As [`Self::profile`], from another view of the store.
-    pub(super) fn profile_in(
-        &self,
-        ledger: &dyn Ledger,
-        borrower: &Borrower,
-    ) -> Result<Profile, LedgerError> {
+    pub(super) fn profile_in(&self, ledger: &dyn Ledger, borrower: &Borrower) -> Result<Profile> {
         Profile::read(
             ledger,
             &borrower.identifiers,
@@ -127,7 +123,7 @@ impl ReadContext {
     }
 
     /// Reads the evidence under all of a person's tags. Blocks.
-    pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence, LedgerError> {
+    pub(super) fn evidence(&self, profile: &Profile) -> Result<PersonEvidence> {
         self.evidence_in(&self.store, profile)
     }
 
@@ -136,7 +132,7 @@ impl ReadContext {
         &self,
         ledger: &dyn Ledger,
         profile: &Profile,
-    ) -> Result<PersonEvidence, LedgerError> {
+    ) -> Result<PersonEvidence> {
         let charters = self.charters.now();
         let mut evidence = PersonEvidence::new();
         for rows in &profile.tags {
@@ -170,7 +166,7 @@ impl ReadContext {
     }
 
     /// Appends the other identifiers of the customer that the borrower is. Blocks.
-    pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower, LedgerError> {
+    pub(super) fn expand(&self, borrower: Borrower) -> Result<Borrower> {
         let profile = self.profile(&borrower)?;
         let gap = borrower.gap.or_else(|| customer_gap(self, &profile));
         Ok(Borrower {

@@ -11,7 +11,7 @@ use interlock_node::custody::peppers::{FETCH_ADVICE, Peppers, RequiredPeppers};
 use interlock_node::sentences::AddCoded as _;
 use interlock_record::{Country, IdType, Placeholders, SubjectTag, Time, has_misread_label};
 use interlock_wire::{ErrorReason, Violations, refusal, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::foreign::ForeignNumbers;
 use super::identifier::Identifier;
@@ -60,7 +60,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// When the request has a raw identifier, and the current pepper is not on this node.
-    pub(crate) async fn resolver(&self, mut names: Names) -> Result<Resolver, Status> {
+    pub(crate) async fn resolver(&self, mut names: Names) -> Result<Resolver> {
         let now = self.now();
         let charters = self.charters.now();
         let in_force = charters.at(now);
@@ -118,7 +118,7 @@ impl ReadContext {
         subject: Option<&mut v1::Subject>,
         borrower: Option<&mut v1::Borrower>,
         violations: &mut Violations,
-    ) -> Result<(Resolver, Option<Borrower>), Status> {
+    ) -> Result<(Resolver, Option<Borrower>)> {
         let names = Names::of(subject.as_deref(), borrower.as_deref());
         let resolver = self.resolver(names).await?;
         let borrower = resolver.either("", (subject, borrower), Usage::Read, violations);
@@ -130,7 +130,7 @@ impl ReadContext {
         &self,
         borrower: Option<&mut v1::Borrower>,
         violations: &mut Violations,
-    ) -> Result<Option<Borrower>, Status> {
+    ) -> Result<Option<Borrower>> {
         if borrower.is_none() {
             return Ok(None);
         }

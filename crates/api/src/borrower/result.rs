@@ -1,7 +1,7 @@
 //! What a borrower meets at this member: the measure that the node applies, or the one that the member's
 //! loan system has reported, whichever is more severe. Everything that people read takes it from here.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::{IdentifierTags, Reports};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::timeline::EvaluationContext;
@@ -23,20 +23,13 @@ pub(crate) struct OwnMeasure {
 
 impl ReadContext {
     /// The decision for a borrower, with its `result`. Blocks.
-    pub(crate) fn result_for(
-        &self,
-        borrower: &Borrower,
-        at: Time,
-    ) -> Result<v1::SubjectDecision, LedgerError> {
+    pub(crate) fn result_for(&self, borrower: &Borrower, at: Time) -> Result<v1::SubjectDecision> {
         let profile = self.profile(borrower)?;
         self.result_of(&self.decide(borrower, &profile, at))
     }
 
     /// The same for a person who has been decided. Blocks.
-    pub(crate) fn result_of(
-        &self,
-        person: &PersonDecision<'_>,
-    ) -> Result<v1::SubjectDecision, LedgerError> {
+    pub(crate) fn result_of(&self, person: &PersonDecision<'_>) -> Result<v1::SubjectDecision> {
         Ok(self.result(person, &self.evidence(person.profile)?)?.1)
     }
 
@@ -45,7 +38,7 @@ impl ReadContext {
         &self,
         person: &PersonDecision<'_>,
         all: &PersonEvidence,
-    ) -> Result<(SubjectTag, v1::SubjectDecision), LedgerError> {
+    ) -> Result<(SubjectTag, v1::SubjectDecision)> {
         let (tag, mut decision) = person.overall(all);
         let own = self.own_measure(person, all)?.overruling;
         decision.result = Some(own.map_or(decision.apply, |it| measure_number(it.0)));
@@ -57,7 +50,7 @@ impl ReadContext {
         &self,
         person: &PersonDecision<'_>,
         all: &PersonEvidence,
-    ) -> Result<OwnMeasure, LedgerError> {
+    ) -> Result<OwnMeasure> {
         let charters = self.charters.now();
         let view = self.own_view();
         let setting = EvaluationContext::member(self.me, &view.policies, &charters);

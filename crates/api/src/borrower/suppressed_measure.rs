@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{DatedState, measure};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{SubjectEvidence, own_case_number};
@@ -20,7 +20,7 @@ pub(super) fn suppressed_measure(
     all: &PersonEvidence,
     is_selected: impl Fn(&IdentifierTags) -> bool,
     at: Time,
-) -> Result<Option<(Measure, Time)>, LedgerError> {
+) -> Result<Option<(Measure, Time)>> {
     let charters = context.charters.now();
     let mut most_severe = None;
 
@@ -66,10 +66,7 @@ pub(super) fn suppressed_measure(
 }
 
 /// The numbers of this member's cases that were disputed, or conceded by a withdrawal.
-fn disputed_loans(
-    context: &ReadContext,
-    all: &PersonEvidence,
-) -> Result<BTreeSet<String>, LedgerError> {
+fn disputed_loans(context: &ReadContext, all: &PersonEvidence) -> Result<BTreeSet<String>> {
     let charters = context.charters.now();
     let mut statements = Vec::new();
 
@@ -111,7 +108,7 @@ fn is_flagged(
     all: &PersonEvidence,
     (number, report): (&str, &DatedState),
     at: Time,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     let dates = [
         Some(report.state.as_of),
         report.arrived_at,
@@ -141,7 +138,7 @@ fn is_repaid_after(
     all: &PersonEvidence,
     (number, since): (&str, i64),
     at: Time,
-) -> Result<bool, LedgerError> {
+) -> Result<bool> {
     for known in all.values() {
         let repayments = known.evidence.cures.iter().filter(|it| {
             (it.position.member, it.kind) == (context.me, CureKind::Repaid)

@@ -9,7 +9,7 @@ use interlock_record::{StatementId, hex};
 use interlock_wire::v1::{self, HandoverReason, Role};
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp};
 use prost::Message as _;
-use tonic::Status;
+use tonic::Result;
 
 use super::colleagues::{author, caller_name, deciding_role};
 use super::owners::Item;
@@ -23,11 +23,7 @@ use crate::{CaseworkService, ReadContext, read_store};
 const MAX_ITEMS: usize = 1_000;
 
 impl CaseworkService {
-    pub(super) async fn assign(
-        &self,
-        request: v1::SetOwnerRequest,
-        origin: Origin,
-    ) -> Result<(), Status> {
+    pub(super) async fn assign(&self, request: v1::SetOwnerRequest, origin: Origin) -> Result<()> {
         let caller = Caller::require()?;
         let role = deciding_role(&request.approvals);
         if !caller.has_any(&[role, Role::Review]) {
@@ -97,7 +93,7 @@ impl CaseworkService {
         request: &v1::SetOwnerRequest,
         reason: Option<HandoverReason>,
         colleagues: &BTreeSet<String>,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let mut violations = Violations::default();
         let counts = (request.disputes.len(), request.approvals.len());
         if !matches!(counts, (1..=MAX_ITEMS, 0) | (0, 1..=MAX_ITEMS)) {
@@ -129,7 +125,7 @@ impl CaseworkService {
 fn open_items(
     context: &ReadContext,
     request: &v1::SetOwnerRequest,
-) -> Result<Result<BTreeSet<Item>, Status>, LedgerError> {
+) -> Result<Result<BTreeSet<Item>>, LedgerError> {
     let mut items = BTreeSet::new();
     for id in request
         .disputes

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::AuditDetail;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_types::audit::AuditFacts;
@@ -65,7 +65,7 @@ pub(super) fn remedy_detail(measure: Measure, ended: Time) -> AuditDetail {
 }
 
 impl Summary for AuditIndex {
-    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress> {
         let (entries, progress) = next_audit_entries(context, &mut self.last)?;
         for entry in entries {
             if entry.at.is_some() {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::ledger::{Column, Ledger as _, Result, number_key};
 use interlock_engine::local::{ManualAction, Profile, TagRows};
 use interlock_engine::replica::WriteWarning;
 use interlock_i18n::Language;
@@ -54,10 +54,7 @@ impl CaseworkService {
         .await
     }
 
-    pub(super) fn borrower_of_loan(
-        &self,
-        number: &str,
-    ) -> Result<Option<v1::Borrower>, LedgerError> {
+    pub(super) fn borrower_of_loan(&self, number: &str) -> Result<Option<v1::Borrower>> {
         let Some(loan) = self.stored_loan(number)? else {
             return Ok(None);
         };
@@ -149,7 +146,7 @@ impl CaseworkService {
         counted: &CountedPerson,
         caller: &Caller,
         at: Time,
-    ) -> Result<(v1::GetCaseResponse, Search), LedgerError> {
+    ) -> Result<(v1::GetCaseResponse, Search)> {
         // Read first: an action that is committed meanwhile must count as unseen.
         let audit_head = self.audit_head()?.number;
         let mut explanation = self.explanation(borrower, at, (None, MAX_LISTED))?;
@@ -210,7 +207,7 @@ impl CaseworkService {
         Ok((case, search))
     }
 
-    fn identity_check_helps(&self, profile: &Profile, at: Time) -> Result<bool, LedgerError> {
+    fn identity_check_helps(&self, profile: &Profile, at: Time) -> Result<bool> {
         use WriteWarning::{NoCureRule, NothingMatched};
         let Some(preferred) = profile.identifiers.first() else {
             return Ok(false);
@@ -252,11 +249,7 @@ impl CaseworkService {
     }
 
     /// The customers registered with identifiers that do not identify a person, each decided on all of their own.
-    fn customers_sharing(
-        &self,
-        profile: &Profile,
-        at: Time,
-    ) -> Result<Vec<v1::CustomerDecision>, LedgerError> {
+    fn customers_sharing(&self, profile: &Profile, at: Time) -> Result<Vec<v1::CustomerDecision>> {
         let references: BTreeSet<_> = profile.tags.iter().flat_map(TagRows::references).collect();
         let decide = |reference: &String| {
             let borrower = Borrower::of_customer(reference);

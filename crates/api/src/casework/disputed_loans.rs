@@ -3,7 +3,7 @@
 use interlock_engine::ledger::rows::LoanListRow;
 use interlock_engine::replica::LoanIndex;
 use interlock_wire::v1;
-use tonic::Status;
+use tonic::Result;
 
 use crate::approvals::pending_reinstatements;
 use crate::queries::absent::describe_list;
@@ -13,7 +13,7 @@ use crate::{CaseworkService, read_store};
 const MAX_LISTED: usize = 1_000;
 
 impl CaseworkService {
-    pub(super) async fn loans_to_decide(&self) -> Result<v1::ListDisputedLoansResponse, Status> {
+    pub(super) async fn loans_to_decide(&self) -> Result<v1::ListDisputedLoansResponse> {
         read_store(self, move |this| {
             let disputed = this.disputed_loans()?;
             let absent_rows = LoanIndex::Absent.loans(&this.store, MAX_LISTED + 1)?;

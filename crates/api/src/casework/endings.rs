@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{
     Ending, EntryFilter, JournalEntry, JournalEvent, LocalEvent, MILDEST_RESTRICTION, Verdict,
     WrongfulMeasure, verdict,
@@ -122,7 +122,7 @@ impl Wrongful {
 }
 
 impl Summary for Endings {
-    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress> {
         let first_day = self.prune(context);
         let (entries, progress) = self.cursor.next(context, EntryFilter::Changes)?;
         for entry in &entries {
@@ -152,12 +152,7 @@ impl Endings {
         first_day
     }
 
-    fn read(
-        &mut self,
-        context: &ReadContext,
-        entry: &JournalEntry,
-        first_day: Date,
-    ) -> Result<(), LedgerError> {
+    fn read(&mut self, context: &ReadContext, entry: &JournalEntry, first_day: Date) -> Result<()> {
         if let Some(&(subject, _)) = entry.wrongful.first() {
             self.recorded.clone_from(&entry.wrongful);
             self.judge_again(context, subject)?;
@@ -207,18 +202,14 @@ impl Endings {
         self.judge_again(context, changed)
     }
 
-    fn judge_again(
-        &mut self,
-        context: &ReadContext,
-        subject: SubjectTag,
-    ) -> Result<(), LedgerError> {
+    fn judge_again(&mut self, context: &ReadContext, subject: SubjectTag) -> Result<()> {
         let undecided = self.undecided.remove(&subject).unwrap_or_default();
         undecided
             .into_iter()
             .try_for_each(|lifted| self.judge(context, lifted))
     }
 
-    fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<(), LedgerError> {
+    fn judge(&mut self, context: &ReadContext, lifted: Lifted) -> Result<()> {
         let key = (lifted.subject, lifted.measure, lifted.at);
         let mut recorded = self.recorded.iter();
         let verdict = match recorded.find(|(of, it)| (*of, it.measure, it.journaled_at) == key) {
@@ -308,7 +299,7 @@ impl Endings {
 }
 
 /// The subject's customers, except those whom another identifier kept under the measure.
-fn relieved_customers(context: &ReadContext, lifted: &Lifted) -> Result<Vec<String>, LedgerError> {
+fn relieved_customers(context: &ReadContext, lifted: &Lifted) -> Result<Vec<String>> {
     let mut relieved = Vec::new();
     for reference in context.references(lifted.subject)? {
         let profile = context.profile(&Borrower::of_customer(&reference))?;

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Once};
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{EntryFilter, JournalEntry, REMEDY_WINDOW, read_retained_journal};
 use interlock_node::access::Caller;
 use interlock_record::{Span, Time};
@@ -49,7 +49,7 @@ impl Progress {
 /// State that is derived from a log in the store.
 pub(super) trait Summary: Default + Send + 'static {
     /// Reads at most [`ROWS_PER_STEP`] further entries. Blocks.
-    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError>;
+    fn step(&mut self, context: &ReadContext) -> Result<Progress>;
 }
 
 /// A summary and its background task.
@@ -124,7 +124,7 @@ async fn advance<S: Summary>(
 pub(super) fn next_audit_entries(
     context: &ReadContext,
     last: &mut u64,
-) -> Result<(Vec<v1::AuditEntry>, Progress), LedgerError> {
+) -> Result<(Vec<v1::AuditEntry>, Progress)> {
     let entries = context.audit_entries(*last + 1, ROWS_PER_STEP)?;
     *last = entries.iter().map(|it| it.number).fold(*last, u64::max);
 
@@ -153,7 +153,7 @@ impl JournalCursor {
         &mut self,
         context: &ReadContext,
         filter: EntryFilter,
-    ) -> Result<(Vec<JournalEntry>, Progress), LedgerError> {
+    ) -> Result<(Vec<JournalEntry>, Progress)> {
         let end = context.journal_end();
         let last = match self.last {
             Some(last) => last,

@@ -6,17 +6,14 @@ use interlock_record::{ActivityKind, SubjectTag};
 use interlock_rules::timeline::disproved_at;
 use interlock_wire::counter::time;
 use interlock_wire::{timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use crate::activities::tags_of_loan;
 use crate::requests::invalid;
 use crate::{CaseworkService, read_store};
 
 impl CaseworkService {
-    pub(super) async fn loan_activity(
-        &self,
-        loan: String,
-    ) -> Result<v1::ListLoanActivityResponse, Status> {
+    pub(super) async fn loan_activity(&self, loan: String) -> Result<v1::ListLoanActivityResponse> {
         if loan.is_empty() {
             return Err(invalid("loan", "required, but not given"));
         }
@@ -63,7 +60,7 @@ impl CaseworkService {
         &self,
         number: &str,
         tags: &[SubjectTag],
-    ) -> Result<Vec<v1::LoanActivity>, Status> {
+    ) -> Result<Vec<v1::LoanActivity>> {
         let Some(counter) = self.counter()? else {
             return Ok(Vec::new());
         };

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{
     EntryFilter, JournalEntry, JournalEvent, SubjectEvidence, journal_floor, read_retained_journal,
 };
@@ -145,7 +145,7 @@ struct RecallScan {
 }
 
 impl Summary for MemberTally {
-    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress> {
         if let Some(recall) = self.recalls.pop_front() {
             self.scan_recall(context, recall)?;
             return Ok(Progress::Behind);
@@ -168,7 +168,7 @@ impl MemberTally {
         self.counts.entry((day, member)).or_default()
     }
 
-    fn read(&mut self, context: &ReadContext, entry: &JournalEntry) -> Result<(), LedgerError> {
+    fn read(&mut self, context: &ReadContext, entry: &JournalEntry) -> Result<()> {
         if let JournalEvent::Erased { id, .. } = entry.event {
             return self.recount(context, id);
         }
@@ -219,7 +219,7 @@ impl MemberTally {
         known: &SubjectEvidence,
         cause: Cause,
         day: Date,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let Some((flag, mut counts, dispute)) = cause.effect(context, known) else {
             return Ok(());
         };
@@ -256,7 +256,7 @@ impl MemberTally {
     }
 
     /// Counts the reactions on a subject again, without a statement that was erased.
-    fn recount(&mut self, context: &ReadContext, erased: StatementId) -> Result<(), LedgerError> {
+    fn recount(&mut self, context: &ReadContext, erased: StatementId) -> Result<()> {
         let Some(subject) = self.subjects.remove(&erased) else {
             return Ok(());
         };
@@ -295,11 +295,7 @@ impl MemberTally {
         }
     }
 
-    fn scan_recall(
-        &mut self,
-        context: &ReadContext,
-        mut scan: RecallScan,
-    ) -> Result<(), LedgerError> {
+    fn scan_recall(&mut self, context: &ReadContext, mut scan: RecallScan) -> Result<()> {
         let (entries, progress) = scan.cursor.next(context, EntryFilter::All)?;
         for entry in entries.iter().filter(|entry| entry.number < scan.end) {
             if let JournalEvent::Statement {
@@ -377,7 +373,7 @@ fn evidence_around(
     context: &ReadContext,
     id: StatementId,
     subject: Option<SubjectTag>,
-) -> Result<SubjectEvidence, LedgerError> {
+) -> Result<SubjectEvidence> {
     match subject {
         Some(subject) => context.evidence_on(subject),
         None => context.evidence_with(id),
@@ -388,7 +384,7 @@ fn evidence_around(
 fn recall_of_mistakes(
     store: &Store,
     (feed, sequence, index): (FeedId, u64, u32),
-) -> Result<Option<(Time, Time)>, LedgerError> {
+) -> Result<Option<(Time, Time)>> {
     let Some(record) = verified_record(store, feed, sequence)? else {
         return Ok(None);
     };

@@ -7,7 +7,7 @@ use interlock_engine::local::Actor;
 use interlock_node::access::Caller;
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, refusal, refusal_for_now, timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::audit_index::{REMEDIED, remedy_detail};
 use super::endings::{DAYS, Lifted, Wrongful};
@@ -25,7 +25,7 @@ const MAX_WRONGFUL_LISTED: usize = 50;
 const COUNTING_RETRY: Duration = Duration::from_secs(1);
 
 impl CaseworkService {
-    pub(super) async fn overview(&self) -> Result<v1::GetOverviewResponse, Status> {
+    pub(super) async fn overview(&self) -> Result<v1::GetOverviewResponse> {
         let mut overview = read_store(self, |this| this.dispute_counts_by_issuer()).await?;
         if !Caller::require()?.has_any(&[Role::Review]) {
             return Ok(overview);
@@ -81,7 +81,7 @@ impl CaseworkService {
         &self,
         request: &v1::MarkRemediedRequest,
         origin: Origin,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let person = person::named(&request.by, &request.why, &origin)?;
         let this = self.clone();
         let id = request.id;
@@ -91,7 +91,7 @@ impl CaseworkService {
         tokio::spawn(mark).await.map_err(|_| shutting_down())?
     }
 
-    async fn mark_once(&self, id: u64, origin: &Origin, person: Actor) -> Result<(), Status> {
+    async fn mark_once(&self, id: u64, origin: &Origin, person: Actor) -> Result<()> {
         let _marking = self.summaries.marking.lock().await;
 
         let (endings, of_journal) = self.summaries.endings.read(self).await?;

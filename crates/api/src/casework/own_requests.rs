@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_node::access::Caller;
 use interlock_record::{Span, Time};
 use interlock_wire::v1;
@@ -43,11 +43,7 @@ struct DecidedRequest {
 
 impl DecidedRequests {
     /// Takes the next entry of the audit log. Blocks.
-    pub(super) fn add(
-        &mut self,
-        entry: &v1::AuditEntry,
-        context: &ReadContext,
-    ) -> Result<(), LedgerError> {
+    pub(super) fn add(&mut self, entry: &v1::AuditEntry, context: &ReadContext) -> Result<()> {
         if !OUTCOMES.contains(&entry.act.as_str()) {
             return Ok(());
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::DisputeRow;
-use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError};
+use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, Result};
 use interlock_engine::replica::DisputeRole;
 use interlock_node::access::Caller;
 use interlock_record::Time;
@@ -33,10 +33,7 @@ pub(super) enum Item {
 
 impl Item {
     /// The dispute of a stored row. Blocks.
-    pub(super) fn of_row(
-        context: &ReadContext,
-        row: DisputeRow,
-    ) -> Result<Option<Self>, LedgerError> {
+    pub(super) fn of_row(context: &ReadContext, row: DisputeRow) -> Result<Option<Self>> {
         let listed = listed_dispute(context, row, DisputeRole::default(), context.now())?;
         if !listed.own || listed.left_seconds < 0 {
             return Ok(None);
@@ -81,7 +78,7 @@ impl Owners {
     }
 
     /// Beyond the limit, drops the closed items, and then the oldest disputes. Blocks.
-    pub(super) fn trim(&mut self, context: &ReadContext) -> Result<(), LedgerError> {
+    pub(super) fn trim(&mut self, context: &ReadContext) -> Result<()> {
         if self.items.len() > MAX_OWNED {
             self.retain_open(context)?;
         }
@@ -96,7 +93,7 @@ impl Owners {
         self.items.get(item).map(|it| it.owner.as_str())
     }
 
-    fn retain_open(&mut self, context: &ReadContext) -> Result<(), LedgerError> {
+    fn retain_open(&mut self, context: &ReadContext) -> Result<()> {
         if self.items.is_empty() {
             return Ok(());
         }

@@ -12,7 +12,7 @@ use interlock_wire::methods::Method;
 use interlock_wire::v1::Role;
 use interlock_wire::v1::preview_action_request::Action as Asked;
 use interlock_wire::{Violations, v1};
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result};
 
 use super::View;
 use crate::activities::{disputes_in_feeds, read_dispute};
@@ -137,7 +137,7 @@ impl CaseworkService {
         request: v1::PreviewActionRequest,
         origin: &Origin,
         mut violations: Violations,
-    ) -> Result<ValidatedAction, Status> {
+    ) -> Result<ValidatedAction> {
         let v1::PreviewActionRequest {
             borrower,
             action,
@@ -210,7 +210,7 @@ impl CaseworkService {
         }
     }
 
-    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<ValidatedAction, Status> {
+    async fn read_write(&self, action: Asked, origin: &Origin) -> Result<ValidatedAction> {
         let (statement, borrower) = match action {
             Asked::Confirm(request) => return self.manual_write(request, origin).await,
             Asked::Refuse(request) => return self.manual_write(request, origin).await,
@@ -294,10 +294,7 @@ impl CaseworkService {
         self.signed_write(vec![Draft::new(0, statement, identifiers)], borrower)
     }
 
-    async fn flag_write(
-        &self,
-        mut request: v1::RaiseFlagsRequest,
-    ) -> Result<ValidatedAction, Status> {
+    async fn flag_write(&self, mut request: v1::RaiseFlagsRequest) -> Result<ValidatedAction> {
         request.idempotency_key.clear();
         // Leaving out a malformed flag would shift the outcomes of the others.
         request.partial = false;
@@ -307,7 +304,7 @@ impl CaseworkService {
         self.signed_write(drafts, first)
     }
 
-    async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<ValidatedAction, Status> {
+    async fn erase_write(&self, mut request: v1::EraseRequest) -> Result<ValidatedAction> {
         request.idempotency_key.clear();
         let erase = requests::erase(&request)?;
         check_revives_nothing(self, &erase).await?;
@@ -320,7 +317,7 @@ impl CaseworkService {
         &self,
         mut request: impl ActionRequest,
         origin: &Origin,
-    ) -> Result<ValidatedAction, Status> {
+    ) -> Result<ValidatedAction> {
         let mut violations = Violations::default();
         let (_, read) = read_action(self, &mut request, &mut violations).await?;
         let (borrower, action) = violations.finish(read)?;
@@ -335,7 +332,7 @@ impl CaseworkService {
         &self,
         drafts: Vec<Draft>,
         borrower: Option<Borrower>,
-    ) -> Result<ValidatedAction, Status> {
+    ) -> Result<ValidatedAction> {
         self.write.check_can_sign()?;
         Ok(ValidatedAction {
             write: self.write.statements(None, &drafts)?,
@@ -345,7 +342,7 @@ impl CaseworkService {
     }
 
     /// The borrower of the real or simulated flag that a statement names.
-    async fn borrower_of_target(&self, statement: &Statement) -> Result<Option<Borrower>, Status> {
+    async fn borrower_of_target(&self, statement: &Statement) -> Result<Option<Borrower>> {
         let Some(id) = statement.target() else {
             return Ok(None);
         };
@@ -395,7 +392,7 @@ async fn previewed_outcomes(
     context: &ReadContext,
     drafts: Vec<Draft>,
     published: Published,
-) -> Result<Vec<v1::StatementOutcome>, Status> {
+) -> Result<Vec<v1::StatementOutcome>> {
     let statements: Vec<_> = drafts
         .iter()
         .map(|it| (it.statement.clone(), it.named_tags()))

@@ -1,9 +1,7 @@
 //! Finds flags, applications and loans by the short reference that notices and the console show.
 
 use interlock_engine::ledger::rows::LogRow;
-use interlock_engine::ledger::{
-    Column, Ledger as _, LedgerError, number_key, place_of_target, row,
-};
+use interlock_engine::ledger::{Column, Ledger as _, Result, number_key, place_of_target, row};
 use interlock_engine::replica::subject_of;
 use interlock_node::counter::UnsealedEntry;
 use interlock_record::{Statement, StatementId, SubjectTag, hex, statement_id, unhex};
@@ -70,7 +68,7 @@ impl CaseworkService {
         prefix: &[u8],
         digits: &str,
         named: &[SubjectTag],
-    ) -> Result<Vec<Vec<u8>>, LedgerError> {
+    ) -> Result<Vec<Vec<u8>>> {
         let mut found = Vec::new();
         for id in self.statement_ids(prefix)? {
             if !hex(&id.0).starts_with(digits) {
@@ -100,7 +98,7 @@ impl CaseworkService {
         &self,
         reference: &str,
         entries: Vec<UnsealedEntry>,
-    ) -> Result<Vec<v1::FoundRecord>, LedgerError> {
+    ) -> Result<Vec<v1::FoundRecord>> {
         let mut found = Vec::new();
         let Some(prefix) = id_prefix(reference) else {
             return Ok(found);
@@ -119,7 +117,7 @@ impl CaseworkService {
     }
 
     /// The ids of all members' statements that begin with `prefix`. Blocks.
-    fn statement_ids(&self, prefix: &[u8]) -> Result<Vec<StatementId>, LedgerError> {
+    fn statement_ids(&self, prefix: &[u8]) -> Result<Vec<StatementId>> {
         let mut ids = Vec::new();
         for (key, _) in self.store.prefix(Column::Targets, prefix)? {
             let Some((arrival, index)) = place_of_target(&key) else {
@@ -135,7 +133,7 @@ impl CaseworkService {
     }
 
     /// References are short enough to guess, so they must not lead to other lenders' borrowers.
-    fn found_record(&self, id: StatementId) -> Result<Option<v1::FoundRecord>, LedgerError> {
+    fn found_record(&self, id: StatementId) -> Result<Option<v1::FoundRecord>> {
         let Some(subject) = subject_of(&self.store, id)? else {
             return Ok(None);
         };

@@ -1,6 +1,6 @@
 //! Lists the customers on whom this member enforces a restriction.
 
-use interlock_engine::ledger::{BRAKED, Column, LedgerError, customer_key, reference_of_key};
+use interlock_engine::ledger::{BRAKED, Column, Result, customer_key, reference_of_key};
 use interlock_node::access::Caller;
 use interlock_record::{SubjectTag, Time, unhex};
 use interlock_wire::{Violations, timestamp, v1};
@@ -77,7 +77,7 @@ impl CaseworkService {
         &self,
         reference: &str,
         at: Time,
-    ) -> Result<Option<(SubjectTag, v1::RestrictedCustomer)>, LedgerError> {
+    ) -> Result<Option<(SubjectTag, v1::RestrictedCustomer)>> {
         let borrower = Borrower::of_customer(reference);
         let profile = self.profile(&borrower)?;
         let Some(preferred) = profile.identifiers.first() else {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, number_key};
+use interlock_engine::ledger::{Column, Ledger as _, Result, number_key};
 use interlock_engine::replica::subject_evidence;
 use interlock_node::access::Caller;
 use interlock_record::{Digest, Outcome, Span, SubjectTag, Time, hex};
@@ -61,7 +61,7 @@ type Described = (v1::UntoldResult, String);
 type Opened = BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>;
 
 impl Summary for Untold {
-    fn step(&mut self, context: &ReadContext) -> Result<Progress, LedgerError> {
+    fn step(&mut self, context: &ReadContext) -> Result<Progress> {
         let (entries, progress) = next_audit_entries(context, &mut self.last)?;
         // A dispute opens well before its result.
         let start = context.now().minus(WINDOW).minus(WINDOW);
@@ -101,7 +101,7 @@ impl Untold {
         caller: &Caller,
         opened: Option<&Opened>,
         most: usize,
-    ) -> Result<Vec<Described>, LedgerError> {
+    ) -> Result<Vec<Described>> {
         let mut found = Vec::new();
         let mut seen = BTreeSet::new();
         let mut finished = Vec::new();
@@ -172,7 +172,7 @@ fn disputes(
     context: &ReadContext,
     subject: SubjectTag,
     opened: Option<&Opened>,
-) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
+) -> Result<Vec<(Option<Time>, Described)>> {
     let charters = context.charters.now();
     let known = subject_evidence(&context.store, &charters, subject)?;
     let counted = context
@@ -232,15 +232,12 @@ fn disputes(
     Ok(results.collect())
 }
 
-fn is_recent(context: &ReadContext, number: u64) -> Result<bool, LedgerError> {
+fn is_recent(context: &ReadContext, number: u64) -> Result<bool> {
     let at = instant(context.audit_entry(number)?.at);
     Ok(at > Some(context.now().minus(Span::from_days(1))))
 }
 
-fn approval(
-    context: &ReadContext,
-    number: u64,
-) -> Result<Vec<(Option<Time>, Described)>, LedgerError> {
+fn approval(context: &ReadContext, number: u64) -> Result<Vec<(Option<Time>, Described)>> {
     let key = number_key(number);
     let Some(row) = context.store.get(Column::Audit, &key)? else {
         return Ok(Vec::new());

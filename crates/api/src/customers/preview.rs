@@ -5,7 +5,7 @@ use interlock_engine::replica::{
 };
 use interlock_types::effects::{EffectRow, MeasureChangeRow};
 use interlock_wire::v1;
-use tonic::Status;
+use tonic::Result;
 
 use crate::responses::measure_changes;
 use crate::write::WritePreview;
@@ -37,7 +37,7 @@ impl CustomersPreview {
         &mut self,
         node: &CustomersService,
         change: CustomersChange,
-    ) -> Result<CustomersChanged, Status> {
+    ) -> Result<CustomersChanged> {
         let mut named: Vec<_> = match &change {
             CustomersChange::Add { customers, .. } => {
                 customers.iter().map(|it| it.reference.clone()).collect()

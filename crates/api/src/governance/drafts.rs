@@ -8,7 +8,7 @@ use interlock_record::{Digest, MemberId};
 use interlock_rules::charter::CharterSignature;
 use interlock_wire::methods::MethodRequest;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
-use tonic::{Request, Status};
+use tonic::{Request, Result};
 
 use super::{GovernanceService, parse_draft, refused};
 
@@ -17,8 +17,8 @@ impl GovernanceService {
     pub(super) async fn change_drafts<T: MethodRequest>(
         &self,
         call: Request<T>,
-        read: fn(&T) -> Result<DraftAction, Status>,
-    ) -> Result<bool, Status> {
+        read: fn(&T) -> Result<DraftAction>,
+    ) -> Result<bool> {
         let (origin, request) = self.accept(call)?;
         let action = read(&request)?;
         self.write.submit(&origin, action).await?.map_err(|error| {
@@ -34,7 +34,7 @@ impl GovernanceService {
         })
     }
 
-    pub(super) fn drafts(&self) -> Result<v1::ListDraftsResponse, Status> {
+    pub(super) fn drafts(&self) -> Result<v1::ListDraftsResponse> {
         let caller = Caller::require()?;
         let mailbox = self.links.mailbox();
         let charters = self.charters.now();
@@ -62,12 +62,12 @@ impl GovernanceService {
     }
 }
 
-pub(super) fn publication(request: &v1::PublishDraftRequest) -> Result<DraftAction, Status> {
+pub(super) fn publication(request: &v1::PublishDraftRequest) -> Result<DraftAction> {
     let draft = parse_draft(request.document.clone())?;
     Ok(DraftAction::Publish(Arc::new(draft)))
 }
 
-pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction, Status> {
+pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction> {
     let mut violations = Violations::default();
     let draft = hash(&request.hash, &mut violations);
     let proposer = violations.check("proposer", request.proposer.parse::<MemberId>());
@@ -85,7 +85,7 @@ pub(super) fn vote(request: &v1::VoteForDraftRequest) -> Result<DraftAction, Sta
     })
 }
 
-pub(super) fn withdrawal(request: &v1::WithdrawDraftRequest) -> Result<DraftAction, Status> {
+pub(super) fn withdrawal(request: &v1::WithdrawDraftRequest) -> Result<DraftAction> {
     let mut violations = Violations::default();
     let draft = hash(&request.hash, &mut violations);
     violations.finish(draft).map(DraftAction::Withdraw)

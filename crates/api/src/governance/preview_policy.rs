@@ -11,7 +11,7 @@ use interlock_record::Time;
 use interlock_rules::policy::Policy;
 use interlock_types::drafts::ReviewCaveat;
 use interlock_wire::{Violations, timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use crate::queries::journal_stream::{MAX_WAITING, MessageSender, Messages, send_message, stream};
 use crate::{ReadContext, read_for_stream, responses};
@@ -28,10 +28,7 @@ struct Preview {
     customers: BTreeMap<String, [AnnouncedMeasure; 2]>,
 }
 
-pub(super) fn policy_preview(
-    context: &ReadContext,
-    policy: &str,
-) -> Result<Messages<Message>, Status> {
+pub(super) fn policy_preview(context: &ReadContext, policy: &str) -> Result<Messages<Message>> {
     let examples = examples_for_caller(MAX_EXAMPLES)?;
     let charters = context.charters.now();
     let at = context.now();
@@ -65,11 +62,7 @@ pub(super) fn policy_preview(
 }
 
 impl Preview {
-    async fn send(
-        mut self,
-        examples: usize,
-        sender: &MessageSender<Message>,
-    ) -> Result<(), Status> {
+    async fn send(mut self, examples: usize, sender: &MessageSender<Message>) -> Result<()> {
         let readiness = Some(self.context.readiness.verdict().into());
         self.context.checks.flush(&self.context.writer).await;
 
@@ -132,7 +125,7 @@ impl Preview {
 }
 
 /// How many borrowers of each move the caller may see: `most`, or none.
-pub(super) fn examples_for_caller(most: usize) -> Result<usize, Status> {
+pub(super) fn examples_for_caller(most: usize) -> Result<usize> {
     Ok(if Caller::require()?.may_look_up() {
         most
     } else {

@@ -12,7 +12,7 @@ use interlock_rules::charter::{Charter, Charters, KeyChange};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::{Result, Status};
 
 use super::preview_policy::{MAX_EXAMPLES, caveat_messages, examples_for_caller, policy_moves};
 use super::{parse_draft, refused};
@@ -31,7 +31,7 @@ type Message = v1::ReviewCharterResponse;
 pub(super) async fn charter_review(
     context: &ReadContext,
     document: Vec<u8>,
-) -> Result<Messages<Message>, Status> {
+) -> Result<Messages<Message>> {
     let reader = context.clone();
     // That role may list restricted customers anyway. Others would bypass the look-up log.
     let may_list = Caller::require()?.has_any(&[v1::Role::Review]);
@@ -64,7 +64,7 @@ fn run_review(
     draft: &Charter,
     examples: usize,
     sender: &MessageSender<Message>,
-) -> Result<Result<Message, Status>, LedgerError> {
+) -> Result<Result<Message>, LedgerError> {
     let mut progress = 0;
     let mut reported_at = Instant::now();
     let mut may_continue = || {
@@ -133,7 +133,7 @@ fn status_of(error: ReviewError) -> Result<Status, LedgerError> {
 }
 
 /// Refuses a draft that cannot be applied, before it waits for its turn.
-fn checked_draft(document: Vec<u8>, charters: &Charters) -> Result<Charter, Status> {
+fn checked_draft(document: Vec<u8>, charters: &Charters) -> Result<Charter> {
     let draft = parse_draft(document)?;
     if charters.chain().iter().any(|it| it.id() == draft.id()) {
         let message = format!("version {} is already applied", draft.version);

@@ -3,7 +3,7 @@
 use interlock_engine::replica::voided_effect;
 use interlock_record::FeedId;
 use interlock_wire::v1;
-use tonic::Status;
+use tonic::Result;
 
 use crate::responses::{id_bytes, measure_number};
 use crate::{ReadContext, read_store};
@@ -12,7 +12,7 @@ pub(super) async fn read_voided_effect(
     context: &ReadContext,
     feed: FeedId,
     last: u64,
-) -> Result<v1::VoidedEffect, Status> {
+) -> Result<v1::VoidedEffect> {
     let charters = context.charters.now();
     let effect = read_store(context, move |context| {
         voided_effect(context.evidence_reader(&charters), feed, last)

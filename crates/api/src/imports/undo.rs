@@ -9,7 +9,7 @@ use interlock_engine::replica::{LoanBatch, LoansReported, UndoPage, Write, Write
 use interlock_record::Statement;
 use interlock_wire::v1;
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::Result;
 
 use crate::activities::undone_entries;
 use crate::responses::act_refused;
@@ -22,7 +22,7 @@ pub(super) async fn preview(
     node: &WriteContext,
     import: ImportRow,
     measures_hidden: bool,
-) -> Result<v1::PreviewUndoResponse, Status> {
+) -> Result<v1::PreviewUndoResponse> {
     let undo = Some(import.id);
     let import = Arc::new(import);
     let deadline = Instant::now() + MAX_COLLECTING;

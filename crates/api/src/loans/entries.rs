@@ -2,17 +2,14 @@
 
 use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport, Write};
 use interlock_node::counter::NamedLoan;
-use tonic::Status;
+use tonic::Result;
 
 use crate::WriteContext;
 use crate::approvals::change_of;
 
 impl WriteContext {
     /// Sets the `entry` of each report. Returns the loan of each, if this member uses a counter.
-    pub(super) async fn add_entries(
-        &self,
-        batch: &mut LoanBatch,
-    ) -> Result<Vec<NamedLoan>, Status> {
+    pub(super) async fn add_entries(&self, batch: &mut LoanBatch) -> Result<Vec<NamedLoan>> {
         if !self.uses_counter() {
             return Ok(Vec::new());
         }
@@ -27,7 +24,7 @@ impl WriteContext {
     }
 
     /// The present `entry` of each loan report that waits for approval under this id.
-    pub(crate) async fn pending_entries(&self, id: u64) -> Result<Vec<CounterEntry>, Status> {
+    pub(crate) async fn pending_entries(&self, id: u64) -> Result<Vec<CounterEntry>> {
         if !self.uses_counter() {
             return Ok(Vec::new());
         }

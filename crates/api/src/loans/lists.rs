@@ -16,7 +16,7 @@ use interlock_types::loans::{MAX_LIST_NAME_BYTES, is_list_name};
 use interlock_wire::counter::time;
 use interlock_wire::v1::DiagnosticCode as Code;
 use interlock_wire::{Violations, timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::{Action, LoansService, MAX_LOANS};
 use crate::borrower::{Names, Usage};
@@ -45,7 +45,7 @@ impl LoansService {
         list: &v1::CompleteList,
         reports: usize,
         action: Action<'_>,
-    ) -> Result<ListEdition, Status> {
+    ) -> Result<ListEdition> {
         let mut violations = Violations::default();
         self.check_list_name("list.name", &list.name, &mut violations);
         let as_of = event_time("list.as_of", list.as_of.as_ref(), &mut violations);
@@ -130,7 +130,7 @@ impl LoansService {
         edition: ListEdition,
         list: v1::CompleteList,
         action: Action<'_>,
-    ) -> Result<v1::ListOutcome, Status> {
+    ) -> Result<v1::ListOutcome> {
         let size = list.size();
         let unreported = self.tags_of(list.unreported_borrowers).await?;
         let scan = self.scan_list(edition.clone(), unreported).await?;
@@ -186,7 +186,7 @@ impl LoansService {
         &self,
         edition: ListEdition,
         numbers: Vec<String>,
-    ) -> Result<(v1::ListOutcome, Option<v1::EffectSummary>), Status> {
+    ) -> Result<(v1::ListOutcome, Option<v1::EffectSummary>)> {
         let finished = self.finished_list(edition);
         let mut absences = Absences::default();
         self.submit_absent(numbers, &finished, Action::Preview, &mut absences)
@@ -206,7 +206,7 @@ impl LoansService {
         &self,
         mut edition: ListEdition,
         action: Action<'_>,
-    ) -> Result<v1::ListOutcome, Status> {
+    ) -> Result<v1::ListOutcome> {
         let mut lists = read_store(&self.store, |store| LoanListRow::all(&store)).await?;
         lists.retain(LoanListRow::is_finished);
 
@@ -240,10 +240,7 @@ impl LoansService {
     }
 
     /// The tags of the valid ones among these borrowers. An invalid identifier is nobody's.
-    async fn tags_of(
-        &self,
-        mut borrowers: Vec<v1::Borrower>,
-    ) -> Result<BTreeSet<SubjectTag>, Status> {
+    async fn tags_of(&self, mut borrowers: Vec<v1::Borrower>) -> Result<BTreeSet<SubjectTag>> {
         let resolver = self
             .resolver(Names::default().borrowers(&borrowers))
             .await?;
@@ -258,7 +255,7 @@ impl LoansService {
         &self,
         edition: ListEdition,
         unreported: BTreeSet<SubjectTag>,
-    ) -> Result<ListScan, Status> {
+    ) -> Result<ListScan> {
         let now = self.now();
         let kept_since = now.minus(self.charters.now().limits_at(now).retention);
         let scan = read_store(&self.store, move |store| {
@@ -278,7 +275,7 @@ impl LoansService {
         finished: &FinishedList,
         action: Action<'_>,
         absences: &mut Absences,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let name = finished.edition.name.clone();
         let (list, reports) = read_store(&self.store, move |store| {
             let mut reports = Vec::new();

@@ -6,7 +6,7 @@ use interlock_node::sentences;
 use interlock_record::Statement;
 use interlock_wire::v1::{self, DerivedKind, DiagnosticCode as Code};
 use interlock_wire::{Diagnose as _, timestamp};
-use tonic::Status;
+use tonic::Result;
 
 use super::caveats::diagnostic;
 use crate::diagnostics::{Gap, not_achieved};
@@ -79,10 +79,7 @@ pub(super) fn refused(cause: v1::Diagnostic) -> v1::LoanOutcome {
 
 /// Explains why a call with `routine_only` has refused reports. A person's import is previewed whole, because
 /// it proves each item and may need an approval.
-pub(super) fn note_routine(
-    outcomes: &mut [v1::LoanOutcome],
-    is_routine_only: bool,
-) -> Result<(), Status> {
+pub(super) fn note_routine(outcomes: &mut [v1::LoanOutcome], is_routine_only: bool) -> Result<()> {
     let is_person = Caller::require()?.person().is_some();
     for outcome in outcomes {
         if is_routine_only && !outcome.routine && outcome.diagnostics.is_empty() {

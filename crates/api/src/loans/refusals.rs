@@ -5,7 +5,7 @@ use interlock_engine::replica::{LoanOutcome, LoanResult};
 use interlock_node::config::LoansConfig;
 use interlock_wire::v1;
 use prost_types::Timestamp;
-use tonic::Status;
+use tonic::Result;
 
 use super::{LoansService, ValidationNotes};
 use crate::responses::instant;
@@ -45,7 +45,7 @@ impl LoansService {
         loans: &[(String, Option<Timestamp>)],
         unchanged: &[String],
         rows: Option<u64>,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let key = self.settings.loans.refusal_key;
         let dated = |(number, as_of): &(String, Option<Timestamp>)| {
             (

@@ -5,7 +5,7 @@ use interlock_engine::local::Actor;
 use interlock_engine::replica::LoanReport;
 use interlock_record::MAX_CASE_REF_BYTES;
 use interlock_wire::{Violations, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::report::check_text;
 use super::{LoansService, diagnostic, outcome};
@@ -20,7 +20,7 @@ impl LoansService {
         resolver: &Resolver,
         request: v1::LoanReinstatement,
         author: &Actor,
-    ) -> Result<Result<LoanReport, v1::LoanOutcome>, Status> {
+    ) -> Result<Result<LoanReport, v1::LoanOutcome>> {
         let number = request.loan.clone();
         let stored = read_store(self, move |this| {
             let stored = this.stored_loan(&number)?;

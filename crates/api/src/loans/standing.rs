@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{LoanRow, LostActivity};
 use interlock_engine::replica::{LoanIndex, LoanStanding};
 use interlock_record::{SubjectTag, Time};
@@ -13,11 +13,7 @@ use crate::responses::stored_time;
 
 impl ReadContext {
     /// The standing of a stored loan. Blocks.
-    pub(crate) fn loan_standing(
-        &self,
-        number: &str,
-        row: &LoanRow,
-    ) -> Result<LoanStanding, LedgerError> {
+    pub(crate) fn loan_standing(&self, number: &str, row: &LoanRow) -> Result<LoanStanding> {
         let tags = row.counted().borrower.into_iter().flat_map(|it| it.all);
         let entry = self.lost_entry(number, tags.collect())?;
         let charters = self.charters.now();
@@ -25,11 +21,7 @@ impl ReadContext {
             .loan_standing((number, row), entry)
     }
 
-    fn lost_entry(
-        &self,
-        number: &str,
-        tags: Vec<SubjectTag>,
-    ) -> Result<Option<LostActivity>, LedgerError> {
+    fn lost_entry(&self, number: &str, tags: Vec<SubjectTag>) -> Result<Option<LostActivity>> {
         let Ok(Some(counter)) = self.counter() else {
             return Ok(None);
         };
@@ -39,7 +31,7 @@ impl ReadContext {
 
     /// The running loans whose arrears a dispute suppresses, or that it keeps from counting, ordered by
     /// number. Blocks.
-    pub(crate) fn disputed_loans(&self) -> Result<Vec<v1::StaleLoan>, LedgerError> {
+    pub(crate) fn disputed_loans(&self) -> Result<Vec<v1::StaleLoan>> {
         // With each number go the tags of its entry, if a reinstatement would make that run again.
         let mut candidates = BTreeMap::new();
         for row in LoanIndex::Disputed.loans(&self.store, usize::MAX)? {

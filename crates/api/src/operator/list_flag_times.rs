@@ -2,7 +2,7 @@
 //! next is read, so that neither a large store nor a slow client costs the node memory or delays
 //! the writer.
 
-use interlock_engine::ledger::{Column, LedgerError, Row};
+use interlock_engine::ledger::{Column, Result, Row};
 use interlock_record::{Statement, SubjectTag};
 use interlock_wire::{timestamp, v1};
 use tonic::Status;
@@ -74,7 +74,7 @@ fn messages(mut flags: Vec<v1::FlagTime>) -> Vec<v1::ListFlagTimesResponse> {
 }
 
 /// The flags on the subjects whose evidence is in these rows.
-fn flags_on(context: &ReadContext, rows: &[Row]) -> Result<Vec<v1::FlagTime>, LedgerError> {
+fn flags_on(context: &ReadContext, rows: &[Row]) -> Result<Vec<v1::FlagTime>> {
     let mut flags = Vec::new();
     for subject in rows
         .iter()

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{
     DecidedMeasure, EntryFilter, JournalEntry, JournalEvent, JournalPage, event_names_lender,
 };
@@ -112,7 +112,7 @@ fn message(
     context: &ReadContext,
     range: JournalRange,
     entry: &JournalEntry,
-) -> Result<v1::WatchJournalResponse, LedgerError> {
+) -> Result<v1::WatchJournalResponse> {
     let mut detail = detail(&entry.event);
     if let JournalEvent::Statement { feed, .. } = &entry.event
         && feed.member != context.me

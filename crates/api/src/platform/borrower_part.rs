@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{DecisionRow, measure};
 use interlock_engine::local::{PrincipalReason, Reports};
 use interlock_engine::replica::{DisputeRole, SubjectEvidence, disputes_resume_at, ending};
@@ -34,7 +34,7 @@ impl ReadContext {
         all: &PersonEvidence,
         decision: &v1::SubjectDecision,
         at: Time,
-    ) -> Result<v1::BorrowerPart, LedgerError> {
+    ) -> Result<v1::BorrowerPart> {
         let charters = self.charters.now();
         let view = self.own_view();
         let setting = EvaluationContext::member(self.me, &view.policies, &charters);
@@ -167,7 +167,7 @@ pub(super) fn last_ending(
     row: Option<&DecisionRow>,
     applied: i32,
     at: Time,
-) -> Result<Option<v1::Ending>, LedgerError> {
+) -> Result<Option<v1::Ending>> {
     let Some(row) = row else { return Ok(None) };
     let scope = row.own.as_ref().or(row.consortium.as_ref());
     let steps = scope.map_or(&[][..], |scope| &scope.transitions[..]);
@@ -244,11 +244,7 @@ fn scored_history(
 }
 
 /// Leaves nothing disputable while this member's daily limit is used up. Blocks.
-fn apply_dispute_limit(
-    context: &ReadContext,
-    part: &mut v1::BorrowerPart,
-    at: Time,
-) -> Result<(), LedgerError> {
+fn apply_dispute_limit(context: &ReadContext, part: &mut v1::BorrowerPart, at: Time) -> Result<()> {
     if (!part.disputable_flags.is_empty() || part.disputable_activities > 0)
         && let Some(reset) =
             disputes_resume_at(&context.store, &context.charters.now(), context.me, at)?
@@ -291,7 +287,7 @@ fn flag_disputes(
     person: &[&SubjectEvidence],
     roles: &BTreeMap<Position, DisputeRole>,
     at: Time,
-) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
+) -> Result<Vec<v1::BorrowerDispute>> {
     let mut shown = Vec::new();
     for (tag, known) in reports.tags.iter().zip(person) {
         for dispute in tag.disputes.all().filter(|dispute| dispute.since() <= at) {
@@ -344,7 +340,7 @@ pub(super) fn with_disputed_flag(
     mut dispute: v1::BorrowerDispute,
     known: &SubjectEvidence,
     index: usize,
-) -> Result<v1::BorrowerDispute, LedgerError> {
+) -> Result<v1::BorrowerDispute> {
     let flag = &known.evidence.flags[index];
     dispute.set_reason(flag.reason.into());
     dispute.reporter = Some(context.reporter(flag.position.member));
@@ -424,7 +420,7 @@ fn activity_disputes(
     setting: &EvaluationContext<'_>,
     person: &[&SubjectEvidence],
     at: Time,
-) -> Result<Vec<v1::BorrowerDispute>, LedgerError> {
+) -> Result<Vec<v1::BorrowerDispute>> {
     let activities = person
         .iter()
         .flat_map(|known| (0..known.evidence.activities.len()).map(|index| (*known, index)));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::{LedgerError, decision_of};
+use interlock_engine::ledger::{Result, decision_of};
 use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, Explanation, explain};
@@ -21,7 +21,7 @@ impl ReadContext {
         asked: &Borrower,
         at: Time,
         (after, size): (Option<Position>, usize),
-    ) -> Result<v1::ExplainResponse, LedgerError> {
+    ) -> Result<v1::ExplainResponse> {
         let profile = self.profile(asked)?;
         let all = self.evidence(&profile)?;
         let person = self.decide(asked, &profile, at);
@@ -107,7 +107,7 @@ impl ReadContext {
         &self,
         subject: SubjectTag,
         flags: &mut [v1::FlagAccount],
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let local = self.local_row(subject)?;
         let mut known = BTreeMap::new();
         // Opening a number reads a whole record, and the case's latest flag is the likeliest to have it.
@@ -143,7 +143,7 @@ fn flags_page(
     all: &PersonEvidence,
     at: Time,
     (after, size): (Option<Position>, usize),
-) -> Result<(Vec<v1::FlagAccount>, String), LedgerError> {
+) -> Result<(Vec<v1::FlagAccount>, String)> {
     let mut merged = BTreeMap::new();
     for (tag, known) in all {
         let positions = known.evidence.flags.iter().map(|flag| flag.position);

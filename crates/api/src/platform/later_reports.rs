@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{SubjectEvidence, own_case_number};
 use interlock_record::{Outcome, Time};
 use interlock_rules::evidence::{Activity, Flag, Origin};
@@ -38,7 +38,7 @@ impl LaterReports {
         (disputed, dispute): (&SubjectEvidence, &FlagDispute<'_>),
         person: &[&SubjectEvidence],
         at: Time,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let named = &disputed.evidence.flags[dispute.opened_by.flag];
         let number = context.own_case(disputed, dispute.opened_by.flag)?;
 
@@ -69,7 +69,7 @@ impl LaterReports {
         (disputed, index): (&SubjectEvidence, usize),
         person: &[&SubjectEvidence],
         (ended_at, at): (Time, Time),
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let named = &disputed.evidence.activities[index];
         let is_later = |it: &Activity| {
             (it.position.member, it.kind) == (named.position.member, named.kind)

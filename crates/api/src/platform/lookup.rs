@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
-use interlock_engine::ledger::{Column, Ledger, LedgerError};
+use interlock_engine::ledger::{Column, Ledger, Result};
 use interlock_engine::local::Profile;
 use interlock_node::writer::Freshness;
 use interlock_record::{SubjectTag, Time};
@@ -309,8 +309,8 @@ impl Question {
         &self,
         context: &ReadContext,
         ledger: &dyn Ledger,
-        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>, LedgerError>,
-    ) -> Result<Vec<v1::ApplicantDecision>, LedgerError> {
+        get: &impl Fn(Column, &[u8]) -> Result<Option<Vec<u8>>>,
+    ) -> Result<Vec<v1::ApplicantDecision>> {
         let form = (Timing::InForce, self.detail);
         let answers = self.people.iter().map(|person| {
             let borrower = &person.borrower;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, btree_map};
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::{is_case, is_history_of, subject_of};
 use interlock_record::{
     FeedId, Flag, Position, Statement, StatementId, SubjectTag, Time, VerifiedRecord,
@@ -46,7 +46,7 @@ pub(super) struct OwnFlags {
 
 impl PlatformService {
     /// Flags of this node's member, the latest first.
-    pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse, LedgerError> {
+    pub(super) fn own_flags(&self, asked: &OwnFlags) -> Result<v1::ListFlagsResponse> {
         let charters = self.charters.now();
         let feed_ended = charters
             .feed(self.feed)
@@ -75,7 +75,7 @@ impl PlatformService {
         asked: &OwnFlags,
         feeds: &[FeedId],
         listed: &mut v1::ListFlagsResponse,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let mut merged = BTreeMap::new();
         for (subject, known) in self.evidence(&self.profile(borrower)?)? {
             let flags = known.statements.iter().filter(|placed| {
@@ -115,7 +115,7 @@ impl PlatformService {
         asked: &OwnFlags,
         feeds: Vec<FeedId>,
         listed: &mut v1::ListFlagsResponse,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let charters = self.charters.now();
         let mut accounts = AccountsBySubject::new();
         let mut records = LatestRecords::of(&self.store, feeds, asked.before)?;
@@ -178,10 +178,7 @@ impl PlatformService {
 
 impl ReadContext {
     /// These flags, as far as this member has raised them.
-    pub(crate) fn flags_by_id(
-        &self,
-        ids: &[StatementId],
-    ) -> Result<Vec<v1::FlagAccount>, LedgerError> {
+    pub(crate) fn flags_by_id(&self, ids: &[StatementId]) -> Result<Vec<v1::FlagAccount>> {
         let mut accounts = AccountsBySubject::new();
         let mut found = Vec::new();
         for id in ids {
@@ -205,7 +202,7 @@ impl ReadContext {
         subject: SubjectTag,
         filter: impl Fn(&v1::FlagAccount) -> bool,
         known: &'a mut AccountsBySubject,
-    ) -> Result<Option<&'a v1::FlagAccount>, LedgerError> {
+    ) -> Result<Option<&'a v1::FlagAccount>> {
         let accounts = match known.entry(subject) {
             btree_map::Entry::Occupied(entry) => entry.into_mut(),
             btree_map::Entry::Vacant(entry) => {
@@ -259,11 +256,7 @@ struct LatestRecords<'a> {
 
 impl<'a> LatestRecords<'a> {
     /// Those that are not later than `last`.
-    fn of(
-        store: &'a Store,
-        feeds: Vec<FeedId>,
-        last: Option<Position>,
-    ) -> Result<Self, LedgerError> {
+    fn of(store: &'a Store, feeds: Vec<FeedId>, last: Option<Position>) -> Result<Self> {
         let first = |feed| {
             let head = last_sequence(store, feed)?;
             last.map_or(Ok(head), |last| last_until(store, feed, head, last.time))
@@ -271,11 +264,11 @@ impl<'a> LatestRecords<'a> {
         let begun = feeds.into_iter().map(|feed| Ok((feed, first(feed)?, None)));
         Ok(Self {
             store,
-            feeds: begun.collect::<Result<_, LedgerError>>()?,
+            feeds: begun.collect::<Result<_>>()?,
         })
     }
 
-    fn next(&mut self) -> Result<Option<VerifiedRecord>, LedgerError> {
+    fn next(&mut self) -> Result<Option<VerifiedRecord>> {
         for (feed, next, read) in &mut self.feeds {
             while read.is_none() && *next > 0 {
                 *read = verified_record(self.store, *feed, *next)?;
@@ -289,7 +282,7 @@ impl<'a> LatestRecords<'a> {
 }
 
 /// The number of a feed's last record that is not later than `time`. Times rise along a feed.
-fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64, LedgerError> {
+fn last_until(store: &Store, feed: FeedId, head: u64, time: Time) -> Result<u64> {
     last_early(0, head, |sequence| {
         let record = verified_record(store, feed, sequence)?;
         Ok(record.is_none_or(|it| it.header().time <= time))

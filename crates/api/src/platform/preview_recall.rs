@@ -11,7 +11,7 @@ use interlock_node::access::Caller;
 use interlock_record::{Flag, Recall, Statement, StatementId};
 use interlock_wire::{timestamp, v1};
 use tokio_stream::{Stream, StreamExt as _};
-use tonic::Status;
+use tonic::Result;
 
 use super::PlatformService;
 use crate::queries::journal_stream::{MAX_WAITING, MessageSender, Messages, send_message, stream};
@@ -31,7 +31,7 @@ pub(crate) async fn drafts(
     context: &ReadContext,
     recall: Recall,
     restores: bool,
-) -> Result<Vec<Draft>, Status> {
+) -> Result<Vec<Draft>> {
     let asked = recall.clone();
     let statements = read_store(context, move |this| {
         recall_statements(
@@ -69,7 +69,7 @@ pub(super) async fn first_attempt(
     context: &ReadContext,
     recall: Statement,
     first: Published,
-) -> Result<(Vec<Draft>, usize), Status> {
+) -> Result<(Vec<Draft>, usize)> {
     use StatementOutcome::{NoEffect, OverQuota};
     read_store(context, move |this| {
         let charters = this.charters.now();
@@ -108,7 +108,7 @@ impl PlatformService {
     pub(super) async fn recall_preview(
         &self,
         request: &v1::RecallRequest,
-    ) -> Result<impl Stream<Item = Result<Message, Status>> + Send + use<>, Status> {
+    ) -> Result<impl Stream<Item = Result<Message>> + Send + use<>> {
         let recall = requests::recall(request, self.country)?;
         let draft = Draft::new(0, Statement::Recall(recall.clone()), Vec::new());
         let needs_approval = self.would_wait(&[draft]).await?;
@@ -135,7 +135,7 @@ impl PlatformService {
         }))
     }
 
-    async fn would_wait(&self, drafts: &[Draft]) -> Result<bool, Status> {
+    async fn would_wait(&self, drafts: &[Draft]) -> Result<bool> {
         Ok(!drafts.is_empty()
             && self
                 .write
@@ -148,7 +148,7 @@ async fn first_replaced(
     context: &ReadContext,
     recall: Recall,
     limit: usize,
-) -> Result<Vec<v1::FlagDraft>, Status> {
+) -> Result<Vec<v1::FlagDraft>> {
     let mut parts = preview(context, &Caller::require()?, recall);
     let mut flags = Vec::new();
     while flags.len() < limit
@@ -161,7 +161,7 @@ async fn first_replaced(
 }
 
 /// The statements that raise replaced flags again.
-async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Vec<Draft>, Status> {
+async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Vec<Draft>> {
     if flags.is_empty() {
         return Ok(Vec::new());
     }
@@ -193,7 +193,7 @@ async fn send(
     recall: Recall,
     shows_measures: bool,
     sender: &MessageSender<Message>,
-) -> Result<(), Status> {
+) -> Result<()> {
     let mut summary = v1::RecallSummary::default();
     let mut changes = BTreeMap::new();
     let mut from = Vec::new();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{OBSERVED_WHEN_SIGNED, subject_evidence};
 use interlock_node::access::{Caller, require_role_of};
@@ -126,10 +126,7 @@ fn require_markers(context: &ReadContext, resolver: &Resolver) -> Result<(), Sta
 
 /// Withdraws this member's markers under all of the borrower's tags, and under those that were
 /// marked together with them. Blocks.
-fn marker_withdrawals(
-    context: &ReadContext,
-    borrower: &Borrower,
-) -> Result<Vec<Draft>, LedgerError> {
+fn marker_withdrawals(context: &ReadContext, borrower: &Borrower) -> Result<Vec<Draft>> {
     let charters = context.charters.now();
     let setting = EvaluationContext::consortium(&charters);
     let mut drafts = Vec::new();
@@ -173,7 +170,7 @@ fn marker_withdrawals(
 }
 
 /// The tags that one call marked, given one of its markers. Blocks.
-fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag>, LedgerError> {
+fn marked_with(context: &ReadContext, marker: Position) -> Result<Vec<SubjectTag>> {
     let feed = marker.feed_id();
     let Some(record) = verified_record(&context.store, feed, marker.sequence)? else {
         return Ok(Vec::new());

@@ -11,7 +11,7 @@ use interlock_record::saturating_u64;
 use interlock_wire::{retry_delay, v1};
 use tokio::task::{JoinSet, coop};
 use tokio_stream::Stream;
-use tonic::{Status, Streaming};
+use tonic::{Result, Status, Streaming};
 use tonic_types::StatusExt as _;
 
 use super::lookup::{ReadPoint, answer_lookup};
@@ -35,7 +35,7 @@ pub(super) struct LookupAnswers {
     /// None: the client has no more questions.
     questions: Option<Streaming<v1::StreamLookupRequest>>,
     /// Questions that were taken together, and then the stream's error if it had one.
-    group: VecDeque<Result<v1::StreamLookupRequest, Status>>,
+    group: VecDeque<Result<v1::StreamLookupRequest>>,
     /// The read point of that group. It is set only after all of its questions have arrived, so each sees
     /// the writes that preceded it.
     point: Arc<OnceLock<ReadPoint>>,
@@ -133,7 +133,7 @@ impl LookupAnswers {
 }
 
 impl Stream for LookupAnswers {
-    type Item = Result<v1::StreamLookupResponse, Status>;
+    type Item = Result<v1::StreamLookupResponse>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let this = &mut *self;

@@ -1,7 +1,7 @@
 //! Decisions on this member's own customers, with the platform's references: the state and the events of
 //! `WatchDecisions` with `customers`.
 
-use interlock_engine::ledger::{LedgerError, Row, reference_of_key};
+use interlock_engine::ledger::{Result, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
 use interlock_wire::v1;
@@ -16,7 +16,7 @@ pub(super) fn customers_state(
     context: &ReadContext,
     filter: &Filter,
     rows: &[Row],
-) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
+) -> Result<Vec<v1::SubjectDecision>> {
     let at = snapshot_time(context)?;
     let mut state = Vec::new();
     for (key, _) in rows {
@@ -52,7 +52,7 @@ pub(super) fn customers_events(
     context: &ReadContext,
     filter: &Filter,
     page: &JournalPage,
-) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
+) -> Result<Vec<(u64, v1::DecisionEvent)>> {
     let mut events = Vec::new();
     for entry in &page.entries {
         let (event, named) = match &entry.event {

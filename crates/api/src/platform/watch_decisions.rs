@@ -15,7 +15,7 @@ use interlock_node::readiness::Verdict;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_wire::v1::watch_decisions_response::Kind;
 use interlock_wire::{ErrorReason, Violations, refusal, timestamp, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::watch_customers::{customers_events, customers_state};
 use super::watch_people::WatchedPeople;
@@ -85,7 +85,7 @@ pub(super) async fn watch_decisions(
     context: &ReadContext,
     request: &v1::WatchDecisionsRequest,
     subjects: Vec<Borrower>,
-) -> Result<Messages<Message>, Status> {
+) -> Result<Messages<Message>> {
     let mut violations = Violations::default();
     let at_least = requests::measure("at_least", request.at_least, &mut violations);
     let begin = v1::WatchStart::try_from(request.start).map_err(|_| "expected a start");
@@ -226,7 +226,7 @@ pub(super) async fn page_events(
     context: &ReadContext,
     filter: &Arc<Filter>,
     page: Arc<JournalPage>,
-) -> Result<Vec<(u64, v1::DecisionEvent)>, Status> {
+) -> Result<Vec<(u64, v1::DecisionEvent)>> {
     if !filter.customers && filter.people.is_none() {
         let event = |entry: &JournalEntry| Some((entry.number, decision_event(entry, filter)?));
         return Ok(page.entries.iter().filter_map(event).collect());
@@ -298,7 +298,7 @@ async fn send_state(
     filter: &Arc<Filter>,
     sender: &MessageSender<Message>,
     kind: fn(&Filter, v1::SubjectDecision) -> Option<Kind>,
-) -> Result<u64, Status> {
+) -> Result<u64> {
     let send = |decisions: Vec<v1::SubjectDecision>| {
         let kinds = decisions.into_iter().filter_map(|it| kind(filter, it));
         send_part(kinds.collect(), sender)

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::Profile;
 use interlock_engine::replica::{JournalEntry, JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
@@ -63,7 +63,7 @@ impl WatchedPeople {
         &self,
         context: &ReadContext,
         filter: &Filter,
-    ) -> Result<Vec<v1::SubjectDecision>, LedgerError> {
+    ) -> Result<Vec<v1::SubjectDecision>> {
         let mut people = lock(&self.0);
         let at = snapshot_time(context)?;
         let mut state = BTreeMap::new();
@@ -102,7 +102,7 @@ impl WatchedPeople {
         context: &ReadContext,
         filter: &Filter,
         page: &JournalPage,
-    ) -> Result<Vec<(u64, v1::DecisionEvent)>, LedgerError> {
+    ) -> Result<Vec<(u64, v1::DecisionEvent)>> {
         let mut people = lock(&self.0);
         let mut all = Vec::new();
         for entry in &page.entries {
@@ -128,7 +128,7 @@ impl WatchedPeople {
 }
 
 impl People {
-    fn profile(&mut self, context: &ReadContext, index: usize) -> Result<Profile, LedgerError> {
+    fn profile(&mut self, context: &ReadContext, index: usize) -> Result<Profile> {
         let profile = context.profile(&self.all[index].borrower)?;
         for rows in &profile.tags {
             self.by_tag.entry(rows.tag).or_default().insert(index);
@@ -137,11 +137,7 @@ impl People {
     }
 
     /// The people who may have a tag. Customers and their identifiers can change during the watch.
-    fn candidates(
-        &self,
-        context: &ReadContext,
-        tag: SubjectTag,
-    ) -> Result<BTreeSet<usize>, LedgerError> {
+    fn candidates(&self, context: &ReadContext, tag: SubjectTag) -> Result<BTreeSet<usize>> {
         let mut tags = vec![tag];
         if context.writer.has_customers() {
             for member in context.local_row(tag)?.customers {

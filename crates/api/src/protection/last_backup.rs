@@ -1,7 +1,7 @@
 //! When the last backup was made.
 
 use interlock_engine::ledger::rows::LastBackupRow;
-use interlock_engine::ledger::{LedgerError, row};
+use interlock_engine::ledger::{Result, row};
 use interlock_engine::replica::{EntryFilter, read_retained_journal};
 use interlock_record::Time;
 use interlock_store::Store;
@@ -10,13 +10,13 @@ use interlock_store::Store;
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn last_backup_at(store: &Store) -> Result<Option<Time>, LedgerError> {
+pub fn last_backup_at(store: &Store) -> Result<Option<Time>> {
     let stored = row::<LastBackupRow>(store, LastBackupRow::KEY)?;
     Ok(stored.and_then(|it| Time::from_micros(it.made_at)))
 }
 
 /// Since when the store has changes that no backup has. `started_at` is the node's start. Blocks.
-pub(super) fn unsaved_since(store: &Store, started_at: Time) -> Result<Time, LedgerError> {
+pub(super) fn unsaved_since(store: &Store, started_at: Time) -> Result<Time> {
     if let Some(time) = last_backup_at(store)? {
         return Ok(time);
     }

@@ -17,7 +17,7 @@ use interlock_wire::sibling::{GetNodeFactsRequest, NodeFacts};
 use interlock_wire::{timestamp, v1};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tonic::Status;
+use tonic::Result;
 
 pub use self::last_backup::last_backup_at;
 use self::last_backup::unsaved_since;
@@ -59,7 +59,7 @@ impl ProtectionMonitor {
         self: &Arc<Self>,
         context: &ReadContext,
         report: &Report,
-    ) -> Result<v1::GetProtectionResponse, Status> {
+    ) -> Result<v1::GetProtectionResponse> {
         let (reporting, mut nodes) =
             tokio::join!(self.arrears.update(context), sibling_facts(context));
         nodes.push(self.node_facts(context).await?);
@@ -107,7 +107,7 @@ impl ProtectionMonitor {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub async fn node_facts(self: &Arc<Self>, context: &ReadContext) -> Result<NodeFacts, Status> {
+    pub async fn node_facts(self: &Arc<Self>, context: &ReadContext) -> Result<NodeFacts> {
         let this = self.clone();
         let certificate_end = read_for_stream(move || Ok(this.certificate_end())).await?;
         let counter = &context.counter_context;

@@ -1,6 +1,6 @@
 //! Reads of the store on an async task, which must not wait for the disk.
 
-use interlock_engine::ledger::{Column, Ledger, LedgerError, Row};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Result, Row};
 use interlock_store::Store;
 use tonic::Status;
 
@@ -27,7 +27,7 @@ impl ReadContext {
     pub(crate) async fn read_memory_first<T: Send + 'static>(
         &self,
         items: usize,
-        read: impl Fn(&Self, &dyn Ledger, Source) -> Result<T, LedgerError> + Send + 'static,
+        read: impl Fn(&Self, &dyn Ledger, Source) -> Result<T> + Send + 'static,
     ) -> Result<T, Status> {
         if items <= MAX_INLINE_ITEMS
             && let Ok(value) = read(self, &Cached(&self.store), Source::Memory)
@@ -46,7 +46,7 @@ impl ReadContext {
 struct Cached<'a>(&'a Store);
 
 impl Ledger for Cached<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         let row = self.0.cached(column, key)?;
         let is_small =
             |bytes: &Vec<u8>| column != Column::Evidence || bytes.len() <= MAX_INLINE_BYTES;
@@ -54,7 +54,7 @@ impl Ledger for Cached<'_> {
             .ok_or_else(cache_miss)
     }
 
-    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, _: Column, _: &[u8], _: &[u8], _: usize) -> Result<Vec<Row>> {
         Err(cache_miss())
     }
 }

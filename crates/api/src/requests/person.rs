@@ -13,7 +13,7 @@ use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, REASON_HEADER, Violations, refusal};
 use nix::unistd::User;
 use tonic::metadata::BinaryMetadataValue;
-use tonic::{Request, Status};
+use tonic::{Request, Result};
 
 use crate::diagnostics::InvalidPerson;
 use crate::requests::checked;
@@ -101,7 +101,7 @@ impl Origin {
     ///
     /// # Errors
     /// When the caller may be a person or a backend.
-    pub(crate) fn oversight(&self) -> Result<Oversight, Status> {
+    pub(crate) fn oversight(&self) -> Result<Oversight> {
         let Some(token) = self.caller.token() else {
             return Ok(Oversight::Bypass);
         };
@@ -140,10 +140,7 @@ impl Origin {
 ///
 /// # Errors
 /// When the call has no authorised caller.
-pub(crate) fn origin<T: MethodRequest>(
-    call: &Request<T>,
-    country: Country,
-) -> Result<Origin, Status> {
+pub(crate) fn origin<T: MethodRequest>(call: &Request<T>, country: Country) -> Result<Origin> {
     let uid = SystemUser::of(call.extensions()).map(|SystemUser(uid)| uid);
     let caller = Caller::require()?;
     let import = call.extensions().get().copied();
@@ -165,12 +162,12 @@ pub(crate) fn origin<T: MethodRequest>(
 
 impl ReadContext {
     /// The origin and the request of the current call.
-    pub(crate) fn accept<T: MethodRequest>(&self, call: Request<T>) -> Result<(Origin, T), Status> {
+    pub(crate) fn accept<T: MethodRequest>(&self, call: Request<T>) -> Result<(Origin, T)> {
         Ok((origin(&call, self.country)?, call.into_inner()))
     }
 }
 
-fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String, Status> {
+fn reason(header: &BinaryMetadataValue, country: Country) -> Result<String> {
     let text = header
         .to_bytes()
         .ok()
@@ -207,7 +204,7 @@ pub(crate) fn required(
 }
 
 /// Who asks and why, or the caller's account if the request says neither.
-pub(crate) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, Status> {
+pub(crate) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor> {
     if by.is_empty() && why.is_empty() {
         return Ok(origin.account());
     }
@@ -215,7 +212,7 @@ pub(crate) fn or_account(by: &str, why: &str, origin: &Origin) -> Result<Actor, 
 }
 
 /// As [`required`], for a request that has no other field to check.
-pub(crate) fn named(by: &str, why: &str, origin: &Origin) -> Result<Actor, Status> {
+pub(crate) fn named(by: &str, why: &str, origin: &Origin) -> Result<Actor> {
     let mut violations = Violations::default();
     let person = required(by, why, origin, &mut violations);
     violations.finish(person)

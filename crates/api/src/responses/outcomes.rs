@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use interlock_engine::ledger::rows::{DecisionRow, ScopeRow, measure};
-use interlock_engine::ledger::{Changes, Column, Ledger, LedgerError, row};
+use interlock_engine::ledger::{Changes, Column, Ledger, Result, row};
 use interlock_engine::replica::{Published, StatementOutcome, WriteWarning, subject_of};
 use interlock_node::sentences;
 use interlock_record::{Measure, Span, Statement, SubjectTag, Time};
@@ -70,7 +70,7 @@ fn decision_after(
     ledger: &dyn Ledger,
     last_commit: &Changes,
     tag: SubjectTag,
-) -> Result<Option<DecisionRow>, LedgerError> {
+) -> Result<Option<DecisionRow>> {
     match last_commit.get(Column::Decisions, &tag.0) {
         Some(bytes) => bytes.map(decode_row).transpose(),
         None => row(ledger, &tag.0),
@@ -83,7 +83,7 @@ fn aftermath(
     draft: &Draft,
     written_at: Time,
     source: Source,
-) -> Result<(Vec<SubjectTag>, Option<WriteWarning>), LedgerError> {
+) -> Result<(Vec<SubjectTag>, Option<WriteWarning>)> {
     let mut tags = draft.named_tags();
     if draft.statement.subject().is_some() && !matches!(draft.statement, Statement::Cure(_)) {
         return Ok((tags, None));

@@ -7,7 +7,7 @@ use interlock_wire::methods::MethodRequest;
 use interlock_wire::{Violations, time, v1};
 use prost::Message;
 use prost_types::Timestamp;
-use tonic::{Request as Call, Response, Status};
+use tonic::{Request as Call, Response, Result};
 
 use crate::borrower::{Borrower, Names, Resolver};
 use crate::requests::person;
@@ -87,7 +87,7 @@ impl ReadContext {
         &self,
         act: &ManualAction,
         mut borrower: Borrower,
-    ) -> Result<Borrower, Status> {
+    ) -> Result<Borrower> {
         if let (&ManualAction::Lift(kind), false) = (act, borrower.by_tag) {
             let named = borrower.clone();
             let covered = read_store(self, move |this| {
@@ -109,7 +109,7 @@ pub(crate) async fn read_action(
     context: &ReadContext,
     request: &mut impl ActionRequest,
     violations: &mut Violations,
-) -> Result<(Resolver, Option<(Borrower, Action)>), Status> {
+) -> Result<(Resolver, Option<(Borrower, Action)>)> {
     let Common {
         subject,
         borrower,
@@ -142,7 +142,7 @@ pub(crate) async fn decision_on(
     context: &ReadContext,
     borrower: Borrower,
     at: Time,
-) -> Result<v1::SubjectDecision, Status> {
+) -> Result<v1::SubjectDecision> {
     read_store(context, move |context| context.result_for(&borrower, at)).await
 }
 

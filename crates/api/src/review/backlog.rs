@@ -1,7 +1,7 @@
 //! Counts the work that waits for people, for the overview and the metrics.
 
 use interlock_engine::ledger::rows::{DisputeRow, LocalRow};
-use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, LedgerError, timer_of_key};
+use interlock_engine::ledger::{Column, DisputeOf, Ledger as _, Result, timer_of_key};
 use interlock_record::Time;
 
 use super::queue::document_queued_earlier;
@@ -26,7 +26,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub fn waiting_measures(&self, most: usize) -> Result<Waiting, LedgerError> {
+    pub fn waiting_measures(&self, most: usize) -> Result<Waiting> {
         let rows = self.store.range_from(Column::Queue, &[], most)?;
         let first = rows
             .first()
@@ -54,7 +54,7 @@ impl ReadContext {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub fn waiting_disputes(&self, whose: DisputeOf, most: usize) -> Result<Waiting, LedgerError> {
+    pub fn waiting_disputes(&self, whose: DisputeOf, most: usize) -> Result<Waiting> {
         let rows = self
             .store
             .range(Column::Disputes, &[whose as u8], &[whose as u8 + 1], most)?;

@@ -9,7 +9,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex};
 
 use interlock_engine::ledger::rows::{DisputeRow, HeadRow, StoredRow as _};
-use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, is_divided, row};
+use interlock_engine::ledger::{Column, Ledger, Result, Row, is_divided, row};
 use interlock_engine::replica::{DisputeRole, EvidenceReader};
 use interlock_record::{Digest, Span, StatementId, SubjectTag, Time};
 use interlock_store::Store;
@@ -61,7 +61,7 @@ impl Evaluation {
         }
     }
 
-    fn is_current(&self, store: &Store) -> Result<bool, LedgerError> {
+    fn is_current(&self, store: &Store) -> Result<bool> {
         for (input, known) in &self.inputs {
             if known.is_none() || input.fingerprint(store)? != *known {
                 return Ok(false);
@@ -89,7 +89,7 @@ impl ReadContext {
     }
 
     /// Evaluates an open dispute, unless an earlier evaluation still holds. Blocks.
-    pub(super) fn evaluate_dispute(&self, row: DisputeRow) -> Result<Arc<Evaluation>, LedgerError> {
+    pub(super) fn evaluate_dispute(&self, row: DisputeRow) -> Result<Arc<Evaluation>> {
         self.expire_evaluations();
         let key = row.encode();
         let known = lock(&self.disputes.0).evaluations.get(&key).cloned();
@@ -134,7 +134,7 @@ impl ReadContext {
 impl Input {
     /// For a tag, a hash of the evidence and the local state, which changes when a dispute lapses; `None` if
     /// the evidence is too large for one row. For a feed, a hash of where it is void from.
-    fn fingerprint(&self, store: &Store) -> Result<Option<u64>, LedgerError> {
+    fn fingerprint(&self, store: &Store) -> Result<Option<u64>> {
         let mut hasher = DefaultHasher::new();
         match self {
             Self::Tag(tag) => {
@@ -161,7 +161,7 @@ struct TrackingLedger<'a> {
 }
 
 impl TrackingLedger<'_> {
-    fn note(&self, input: Input) -> Result<(), LedgerError> {
+    fn note(&self, input: Input) -> Result<()> {
         let mut inputs = self.inputs.borrow_mut();
         if inputs.iter().all(|(known, _)| *known != input) {
             let fingerprint = input.fingerprint(self.store)?;
@@ -172,7 +172,7 @@ impl TrackingLedger<'_> {
 }
 
 impl Ledger for TrackingLedger<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         match (column, SubjectTag::from_slice(key)) {
             (Column::Evidence, Some(tag)) => self.note(Input::Tag(tag))?,
             (Column::Heads, _) => self.note(Input::Feed(key.to_vec()))?,
@@ -181,17 +181,11 @@ impl Ledger for TrackingLedger<'_> {
         self.store.get(column, key)
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         self.store.range(column, from, to, most)
     }
 
-    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64, LedgerError> {
+    fn count(&self, column: Column, from: &[u8], to: &[u8]) -> Result<u64> {
         self.store.count(column, from, to)
     }
 }

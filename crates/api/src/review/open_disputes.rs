@@ -1,7 +1,7 @@
 //! Lists open disputes.
 
 use interlock_engine::ledger::rows::DisputeRow;
-use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, LedgerError};
+use interlock_engine::ledger::{Column, DisputeOf, KEYS_END, Result};
 use interlock_engine::replica::{counter_disputes, subject_of};
 use interlock_record::{Reason, StatementId, Time};
 use interlock_rules::timeline::Disputes;
@@ -79,7 +79,7 @@ impl ReviewService {
         limit: usize,
         from: &[u8],
         at: Time,
-    ) -> Result<v1::ListDisputesResponse, LedgerError> {
+    ) -> Result<v1::ListDisputesResponse> {
         let keep = |row: Option<DisputeRow>| {
             let row = row.filter(|row| filter.matches(row, self));
             row.map(|row| self.evaluate_dispute(row)).transpose()
@@ -116,11 +116,7 @@ impl ReviewService {
 
 impl ReadContext {
     /// The open dispute that covers a statement. Its row may name a renewal of the flag.
-    pub(crate) fn dispute_row_of(
-        &self,
-        id: StatementId,
-        at: Time,
-    ) -> Result<Option<DisputeRow>, LedgerError> {
+    pub(crate) fn dispute_row_of(&self, id: StatementId, at: Time) -> Result<Option<DisputeRow>> {
         if id.is_of_counter() {
             return Ok(counter_disputes(&self.store)?
                 .into_values()

@@ -4,7 +4,7 @@ use interlock_engine::ledger::rows::LocalRow;
 use interlock_engine::ledger::{Column, KEYS_END, Ledger, LedgerError, Row};
 use interlock_record::{Measure, SubjectTag, hex, unhex};
 use interlock_wire::{Violations, v1};
-use tonic::Status;
+use tonic::Result;
 
 use crate::requests::{PageSize, page_limit};
 use crate::responses::saturated;
@@ -20,7 +20,7 @@ const MAX_ITEM_FLAGS: usize = 16;
 pub(super) const MAX_SCANNED: usize = 4_096;
 
 /// The size of a page, and the key from which to read it.
-pub(super) fn page(limit: u32, page: &str, size: PageSize) -> Result<(usize, Vec<u8>), Status> {
+pub(super) fn page(limit: u32, page: &str, size: PageSize) -> Result<(usize, Vec<u8>)> {
     let mut violations = Violations::default();
     let limit = page_limit(limit, size, &mut violations);
     let from = match page {

@@ -1,7 +1,7 @@
 //! Lists the review queue.
 
 use interlock_engine::ledger::rows::{DecisionRow, LocalRow, QueueRow, ScopeRow, measure};
-use interlock_engine::ledger::{Column, KEYS_END, LedgerError, row, timer_key, timer_of_key};
+use interlock_engine::ledger::{Column, KEYS_END, Result, row, timer_key, timer_of_key};
 use interlock_engine::replica::subject_evidence;
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, explain};
@@ -84,7 +84,7 @@ impl ReadContext {
         &self,
         subject: SubjectTag,
         at: Time,
-    ) -> Result<Option<v1::QueueItem>, LedgerError> {
+    ) -> Result<Option<v1::QueueItem>> {
         let local = self.local_row(subject)?;
         let Some((since, measure)) = queued(&self.store, subject, &local)? else {
             return Ok(None);
@@ -94,11 +94,7 @@ impl ReadContext {
 }
 
 /// Since when a subject is in the queue, and for which measure.
-fn queued(
-    store: &Store,
-    subject: SubjectTag,
-    local: &LocalRow,
-) -> Result<Option<(Time, Measure)>, LedgerError> {
+fn queued(store: &Store, subject: SubjectTag, local: &LocalRow) -> Result<Option<(Time, Measure)>> {
     let Some(since) = local.queued.and_then(Time::from_micros) else {
         return Ok(None);
     };
@@ -112,7 +108,7 @@ pub(super) fn document_queued_earlier(
     context: &ReadContext,
     subject: SubjectTag,
     local: &LocalRow,
-) -> Result<Option<SubjectTag>, LedgerError> {
+) -> Result<Option<SubjectTag>> {
     let [only] = &local.customers[..] else {
         return Ok(None);
     };
@@ -136,11 +132,7 @@ pub(super) fn document_queued_earlier(
     Ok(None)
 }
 
-fn is_listed_earlier(
-    context: &ReadContext,
-    subject: SubjectTag,
-    at: Time,
-) -> Result<bool, LedgerError> {
+fn is_listed_earlier(context: &ReadContext, subject: SubjectTag, at: Time) -> Result<bool> {
     let local = context.local_row(subject)?;
     let Some(other) = document_queued_earlier(context, subject, &local)? else {
         return Ok(false);
@@ -155,7 +147,7 @@ fn queue_item(
     measure: Measure,
     since: Time,
     at: Time,
-) -> Result<Option<v1::QueueItem>, LedgerError> {
+) -> Result<Option<v1::QueueItem>> {
     let charters = context.charters.now();
     let known = subject_evidence(&context.store, &charters, subject)?;
     let decided = context.row::<DecisionRow>(subject)?.unwrap_or_default();

@@ -12,7 +12,7 @@ use interlock_node::access::Caller;
 use interlock_record::{Statement, WithdrawCause};
 use interlock_wire::methods::{Audit, Effect};
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::{Result, Status};
 
 use super::{Submit, WriteContext, Writing, not_queued};
 use crate::loans::LoanParts;
@@ -82,7 +82,7 @@ impl Submit for Box<Submission> {
         matches!(&self.write, Write::Counter(write) if write.closes)
     }
 
-    async fn run(self, node: &Writing<'_>) -> Result<WriteResponse, Status> {
+    async fn run(self, node: &Writing<'_>) -> Result<WriteResponse> {
         let response = node.context.execute(self.request(node)?).await?;
         response
             .result
@@ -93,7 +93,7 @@ impl Submit for Box<Submission> {
 }
 
 impl Submission {
-    fn request(self, node: &Writing<'_>) -> Result<Box<WriteRequest>, Status> {
+    fn request(self, node: &Writing<'_>) -> Result<Box<WriteRequest>> {
         let Self {
             mut write,
             person,
@@ -142,7 +142,7 @@ impl WriteContext {
         &self,
         origin: &Origin,
         write: impl Into<Submission>,
-    ) -> impl Future<Output = Result<(T, Option<EffectSummary>), Status>> {
+    ) -> impl Future<Output = Result<(T, Option<EffectSummary>)>> {
         // Boxed before the future is built, which would otherwise hold several copies.
         let write = Box::new(write.into());
         async move {
@@ -152,11 +152,7 @@ impl WriteContext {
     }
 
     /// What a write by the current caller would do. Nothing is committed.
-    pub(crate) async fn preview(
-        &self,
-        write: Write,
-        mode: WriteMode,
-    ) -> Result<WritePreview, Status> {
+    pub(crate) async fn preview(&self, write: Write, mode: WriteMode) -> Result<WritePreview> {
         let request = self.preview_request(write, mode, EffectCountMode::ByCaller)?;
         let WriteResponse {
             result,
@@ -172,7 +168,7 @@ impl WriteContext {
     }
 
     /// Whether the caller would have to wait for a second person to approve a write.
-    pub(crate) async fn needs_approval(&self, write: Write) -> Result<bool, Status> {
+    pub(crate) async fn needs_approval(&self, write: Write) -> Result<bool> {
         let request = self.preview_request(write, WriteMode::Preview, EffectCountMode::Partial)?;
         Ok(request.oversight == Oversight::Approval
             && self
@@ -187,7 +183,7 @@ impl WriteContext {
         write: Write,
         mode: WriteMode,
         counting: EffectCountMode,
-    ) -> Result<Box<WriteRequest>, Status> {
+    ) -> Result<Box<WriteRequest>> {
         let may_wait = self.settings.four_eyes && Caller::require()?.person().is_some();
         let oversight = if may_wait {
             Oversight::Approval
@@ -202,7 +198,7 @@ impl WriteContext {
         }))
     }
 
-    async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse, Status> {
+    async fn execute(&self, mut request: Box<WriteRequest>) -> Result<WriteResponse> {
         if let Write::Action {
             action: Action::Approve(id),
             entries,
@@ -267,7 +263,7 @@ impl ReadContext {
     pub(crate) fn outcome<T: TryFrom<WriteOutcome>>(
         &self,
         result: Result<WriteOutcome, ActionError>,
-    ) -> Result<T, Status> {
+    ) -> Result<T> {
         let outcome = result.map_err(|refused| act_refused(&refused, self.now()))?;
         outcome
             .try_into()

@@ -1,5 +1,6 @@
 //! One person on the command line: any number of their identifiers, or a customer reference.
 
+use anyhow::Result;
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use interlock_admin::exit::Failure;
@@ -29,7 +30,7 @@ impl BorrowerArgs {
     ///
     /// # Errors
     /// [`Failure`] when stdin cannot be read, or the identifiers look like a list of people.
-    pub(crate) fn optional(&self) -> anyhow::Result<Option<v1::Borrower>> {
+    pub(crate) fn optional(&self) -> Result<Option<v1::Borrower>> {
         self.read(SubjectArgs::of_one_person)
     }
 
@@ -37,7 +38,7 @@ impl BorrowerArgs {
     ///
     /// # Errors
     /// As [`Self::optional`], and when nobody is named.
-    pub(crate) fn required(&self) -> anyhow::Result<v1::Borrower> {
+    pub(crate) fn required(&self) -> Result<v1::Borrower> {
         self.optional()?.ok_or_else(nobody)
     }
 
@@ -45,14 +46,14 @@ impl BorrowerArgs {
     ///
     /// # Errors
     /// [`Failure`] when stdin cannot be read or has a list, or nobody is named.
-    pub(crate) fn of_loan(&self) -> anyhow::Result<v1::Borrower> {
+    pub(crate) fn of_loan(&self) -> Result<v1::Borrower> {
         self.read(SubjectArgs::without_list)?.ok_or_else(nobody)
     }
 
     fn read(
         &self,
-        identifiers: fn(&SubjectArgs) -> anyhow::Result<Vec<Named>>,
-    ) -> anyhow::Result<Option<v1::Borrower>> {
+        identifiers: fn(&SubjectArgs) -> Result<Vec<Named>>,
+    ) -> Result<Option<v1::Borrower>> {
         if let Some(reference) = &self.customer {
             return Ok(Some(Borrower::customer(reference).into()));
         }
@@ -65,7 +66,7 @@ impl BorrowerArgs {
     ///
     /// # Errors
     /// As [`Self::required`].
-    pub(crate) fn fields(&self) -> anyhow::Result<(Option<v1::Subject>, Option<v1::Borrower>)> {
+    pub(crate) fn fields(&self) -> Result<(Option<v1::Subject>, Option<v1::Borrower>)> {
         Ok(Borrower::from(self.required()?).into_fields())
     }
 
@@ -73,7 +74,7 @@ impl BorrowerArgs {
     ///
     /// # Errors
     /// [`Failure`] when stdin cannot be read, or nobody is named.
-    pub(crate) fn applicant(&self) -> anyhow::Result<(v1::Applicant, Vec<String>)> {
+    pub(crate) fn applicant(&self) -> Result<(v1::Applicant, Vec<String>)> {
         let named = if self.customer.is_some() {
             Vec::new()
         } else {

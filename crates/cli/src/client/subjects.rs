@@ -1,6 +1,7 @@
 //! Borrowers on the command line: by raw identifier, which only this member's own node sees, or by
 //! tag.
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::exit::Failure;
 use interlock_client::{Client, MAX_SUBJECTS, identifier};
@@ -106,7 +107,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] when there are too many, or when stdin does not give them.
-    pub(crate) fn any(&self) -> anyhow::Result<Vec<Named>> {
+    pub(crate) fn any(&self) -> Result<Vec<Named>> {
         // Only the node validates these values, and it applies its own country.
         self.any_in(Country::default())
     }
@@ -115,7 +116,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// As for [`Self::any`].
-    pub(crate) fn any_in(&self, country: Country) -> anyhow::Result<Vec<Named>> {
+    pub(crate) fn any_in(&self, country: Country) -> Result<Vec<Named>> {
         Ok(self.read(ListUse::Other, country)?.named)
     }
 
@@ -123,7 +124,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
-    pub(crate) fn flagged(&self, list: &ListArgs, country: Country) -> anyhow::Result<Vec<Named>> {
+    pub(crate) fn flagged(&self, list: &ListArgs, country: Country) -> Result<Vec<Named>> {
         some(self.read(ListUse::Flags(list), country)?.named)
     }
 
@@ -131,7 +132,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] as for [`Self::some`].
-    pub(crate) fn looked_up(&self, list: &ListArgs, country: Country) -> anyhow::Result<Subjects> {
+    pub(crate) fn looked_up(&self, list: &ListArgs, country: Country) -> Result<Subjects> {
         let mut subjects = self.read(ListUse::Lookup(list), country)?;
         subjects.named = some(subjects.named)?;
         Ok(subjects)
@@ -173,7 +174,7 @@ impl SubjectArgs {
         ]
     }
 
-    fn read(&self, list: ListUse<'_>, country: Country) -> anyhow::Result<Subjects> {
+    fn read(&self, list: ListUse<'_>, country: Country) -> Result<Subjects> {
         let mut named = Vec::new();
         let mut has_refused = false;
         let mut stdin_read = false;
@@ -238,7 +239,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] also when there is none.
-    pub(crate) fn some(&self) -> anyhow::Result<Vec<Named>> {
+    pub(crate) fn some(&self) -> Result<Vec<Named>> {
         some(self.any()?)
     }
 
@@ -246,7 +247,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] also for a list in stdin or two different ID numbers: those are several people.
-    pub(super) fn of_one_person(&self) -> anyhow::Result<Vec<Named>> {
+    pub(super) fn of_one_person(&self) -> Result<Vec<Named>> {
         let named = self.without_list()?;
         if self
             .id_number
@@ -262,7 +263,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] also for a list in stdin.
-    pub(super) fn without_list(&self) -> anyhow::Result<Vec<Named>> {
+    pub(super) fn without_list(&self) -> Result<Vec<Named>> {
         let named = self.any()?;
         let counts = self.by_type().map(|(.., values)| values.len());
         let arguments = counts.iter().sum::<usize>() + self.tag.len();
@@ -276,7 +277,7 @@ impl SubjectArgs {
     ///
     /// # Errors
     /// [`Failure`] also when there is none or more than one.
-    pub(crate) fn one(&self) -> anyhow::Result<Named> {
+    pub(crate) fn one(&self) -> Result<Named> {
         self.some()?
             .into_iter()
             .exactly_one()
@@ -309,7 +310,7 @@ fn several() -> anyhow::Error {
     Failure::usage("expected one subject, got several").into()
 }
 
-fn some(named: Vec<Named>) -> anyhow::Result<Vec<Named>> {
+fn some(named: Vec<Named>) -> Result<Vec<Named>> {
     if named.is_empty() {
         return Err(Failure::usage(EXPECTED).into());
     }

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::Result;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_toml_text;
 use interlock_admin::wording::{printable, quoted};
@@ -24,12 +25,12 @@ pub(crate) struct Destination<'a> {
     pub prefix: &'a str,
 }
 
-pub(crate) fn read(path: &Path) -> anyhow::Result<Map> {
+pub(crate) fn read(path: &Path) -> Result<Map> {
     Map::parse(&path.display().to_string(), &read_toml_text(path)?).map_err(failure)
 }
 
 /// Checks that a map can be written to a file, and returns the map that it has already, if any.
-pub(crate) fn check_target(path: &Path) -> anyhow::Result<Option<String>> {
+pub(crate) fn check_target(path: &Path) -> Result<Option<String>> {
     PrivateFile::replacing(path)?;
     if !path.exists() {
         return Ok(None);
@@ -55,7 +56,7 @@ pub(crate) fn write_draft(
     kind: Kind,
     map: &Map,
     required: &[&'static str],
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let name = path.display().to_string();
     let before = check_target(path)?;
     let old = before.as_deref().unwrap_or_default();
@@ -127,7 +128,7 @@ impl Destination<'_> {
         }
     }
 
-    async fn save_as(&self, path: &Path, map: &Map) -> anyhow::Result<()> {
+    async fn save_as(&self, path: &Path, map: &Map) -> Result<()> {
         let name = path.display().to_string();
         let before = check_target(path)?;
         if before.is_some() && !self.origin.is_some_and(|origin| is_same(origin, path)) {
@@ -143,6 +144,6 @@ impl Destination<'_> {
     }
 }
 
-fn write(path: &Path, text: &str) -> anyhow::Result<()> {
+fn write(path: &Path, text: &str) -> Result<()> {
     replace(path, |out| Ok(out.write_all(text.as_bytes())?))
 }

@@ -13,7 +13,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_client::view::EffectView;
@@ -75,7 +75,7 @@ struct Bar(ProgressBar);
 
 impl ImportArgs {
     /// Reads the map, after checking that the output files can be written.
-    pub(crate) fn map(&self) -> anyhow::Result<Map> {
+    pub(crate) fn map(&self) -> Result<Map> {
         if self.confirm_map {
             confirmation::require_terminal()?;
         }
@@ -131,7 +131,7 @@ impl ImportArgs {
         &self,
         output: &mut Output,
         summary: &Summary<'_, impl Display + Serialize>,
-    ) -> anyhow::Result<Exit> {
+    ) -> Result<Exit> {
         let input = summary.input;
         let counts = summary.input.rows.counts();
         if output.is_json() {
@@ -284,10 +284,7 @@ fn is_same(one: &Path, other: &Path) -> bool {
     one == other || (identity(one).is_some() && identity(one) == identity(other))
 }
 
-fn replace(
-    path: &Path,
-    write: impl FnOnce(&mut dyn Write) -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
+fn replace(path: &Path, write: impl FnOnce(&mut dyn Write) -> Result<()>) -> Result<()> {
     let file = PrivateFile::replacing(path)?;
     let mut out = BufWriter::new(file.file());
     write(&mut out)?;

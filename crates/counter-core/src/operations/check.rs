@@ -8,7 +8,7 @@ use interlock_wire::counter::{
     Answer, CallResponse, Check, Draft, Entry, Identifier, RepeatedCheck,
 };
 use sha2::{Digest as _, Sha256};
-use tonic::Status;
+use tonic::Result;
 
 use super::{Call, Found, entries, identifiers, owned, pseudonyms};
 use crate::transaction::Transaction;
@@ -23,7 +23,7 @@ impl Call {
         check: &Check,
         rows: &mut Transaction,
         response: &mut CallResponse,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let person = identifiers(check.person.as_ref());
         let draft = check
             .application

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use interlock_wire::counter::{
     CallResponse, Dispute, DisputeTotal, Entry, EntryDispute, Identifier, time,
 };
-use tonic::Status;
+use tonic::Result;
 
 use super::{Call, entries, identifiers, list, owned, pseudonyms};
 use crate::retention::MAX_ENTRIES;
@@ -36,7 +36,7 @@ impl Call {
         request: &Dispute,
         rows: &mut Transaction,
         response: &mut CallResponse,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let person = identifiers(request.person.as_ref());
         self.charge_and_log("DISPUTE", person, rows)?;
 

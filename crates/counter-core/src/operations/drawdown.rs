@@ -7,7 +7,7 @@
 use interlock_wire::counter::{Answer, Drawdown};
 use interlock_wire::v1::ActivityKind;
 use interlock_wire::{ErrorReason, refusal};
-use tonic::Status;
+use tonic::Result;
 
 use super::{Call, entries, identifiers, pseudonyms};
 use crate::store::Pseudonym;
@@ -19,11 +19,7 @@ impl Call {
     ///
     /// # Errors
     /// If the caller has no such running loan, which costs nothing, or has used its budget.
-    pub(super) fn drawdown(
-        &self,
-        drawdown: &Drawdown,
-        rows: &mut Transaction,
-    ) -> Result<Answer, Status> {
+    pub(super) fn drawdown(&self, drawdown: &Drawdown, rows: &mut Transaction) -> Result<Answer> {
         let asked = identifiers(drawdown.person.as_ref());
         let mut tied = self.borrower_pseudonyms(drawdown, rows).ok_or_else(|| {
             refusal(

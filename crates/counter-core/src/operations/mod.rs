@@ -31,7 +31,7 @@ use interlock_wire::counter::{
     time,
 };
 use interlock_wire::{ErrorReason, refusal};
-use tonic::Status;
+use tonic::{Result, Status};
 
 pub use self::dry_run::DryRun;
 use self::restore::HeldCopies;
@@ -143,7 +143,7 @@ impl Call {
     ///
     /// # Errors
     /// The refusal for the caller. Nothing has changed.
-    pub fn run(&self, rows: &mut Transaction) -> Result<CallResponse, Status> {
+    pub fn run(&self, rows: &mut Transaction) -> Result<CallResponse> {
         let mut response = CallResponse {
             at: rows.now,
             ..CallResponse::default()
@@ -204,7 +204,7 @@ impl Call {
 
     /// Applies a batch from the caller's outbox. It merges the caller's copies first, so that the
     /// updates meet the right entries even if the database has lost data and nobody has noticed yet.
-    fn apply_updates(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
+    fn apply_updates(&self, updates: &[Update], rows: &mut Transaction) -> Result<()> {
         self.admit_entries(updates, rows)?;
         self.restore(rows);
 
@@ -231,7 +231,7 @@ impl Call {
     }
 
     /// Checks that the charter allows this caller to make this call.
-    fn authorise(&self, rows: &Transaction) -> Result<(), Status> {
+    fn authorise(&self, rows: &Transaction) -> Result<()> {
         let charters = &rows.consortium.charters;
         let name = self.feed;
         let Some(feed) = charters.feed(name).filter(|it| it.last.is_none()) else {
@@ -282,7 +282,7 @@ impl Call {
         call: &str,
         person: &[Identifier],
         rows: &mut Transaction,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         // An identifier costs 1. It has a pseudonym for each pepper of the charter, and perhaps one
         // for the next pepper. Any more are charged as further identifiers.
         let epochs: BTreeSet<_> = rows
@@ -341,7 +341,7 @@ impl Call {
     }
 
     /// Limits new entries and tombstones, so that no member can fill the database.
-    fn admit_entries(&self, updates: &[Update], rows: &mut Transaction) -> Result<(), Status> {
+    fn admit_entries(&self, updates: &[Update], rows: &mut Transaction) -> Result<()> {
         let drafts = updates
             .iter()
             .filter_map(|update| match update.action.as_ref()? {

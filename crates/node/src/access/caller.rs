@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, refusal};
-use tonic::Status;
+use tonic::Result;
 
 use super::Token;
 
@@ -34,7 +34,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED` outside [`Self::scope`], and for a guest.
-    pub fn require() -> Result<Self, Status> {
+    pub fn require() -> Result<Self> {
         match CALLER.try_with(Clone::clone) {
             Ok(caller @ (Self::Owner | Self::Token(_))) => Ok(caller),
             Ok(Self::Guest) | Err(_) => {
@@ -48,7 +48,7 @@ impl Caller {
     ///
     /// # Errors
     /// If the token is revoked.
-    pub fn check_revoked() -> Result<(), Status> {
+    pub fn check_revoked() -> Result<()> {
         let is_revoked = CALLER.try_with(|it| it.token().is_some_and(|token| token.is_revoked()));
         if is_revoked.unwrap_or(false) {
             Err(super::bad_token())

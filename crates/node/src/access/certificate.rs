@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_node_transport::connection::ALPN;
 use interlock_node_transport::system::Mutex;
 use interlock_outbound::tls::crypto_provider;
@@ -36,7 +36,7 @@ pub struct ApiTlsFiles {
 ///
 /// # Errors
 /// When a file cannot be read, or they do not fit together.
-pub fn acceptor(files: &ApiTlsFiles) -> anyhow::Result<(TlsAcceptor, Arc<ApiCertificate>)> {
+pub fn acceptor(files: &ApiTlsFiles) -> Result<(TlsAcceptor, Arc<ApiCertificate>)> {
     let provider = crypto_provider();
     let builder = ServerConfig::builder_with_provider(provider.clone());
     let builder = builder.with_safe_default_protocol_versions()?;
@@ -84,7 +84,7 @@ struct Loaded {
 type Versions = [Option<(u64, i64, i64)>; 2];
 
 impl ApiCertificate {
-    fn read(files: &ApiTlsFiles) -> anyhow::Result<Self> {
+    fn read(files: &ApiTlsFiles) -> Result<Self> {
         let loaded = Loaded {
             versions: versions(files),
             certified: Arc::new(certified(files)?),
@@ -140,7 +140,7 @@ fn first_end(chain: &[CertificateDer<'_>]) -> Option<Time> {
 ///
 /// # Errors
 /// When there is none in it.
-pub fn certificate_end(file: &Path) -> anyhow::Result<Time> {
+pub fn certificate_end(file: &Path) -> Result<Time> {
     first_end(&read_certificates(file)?).context("expected a certificate, got none")
 }
 
@@ -161,7 +161,7 @@ fn certified(
     ApiTlsFiles {
         certificate, key, ..
     }: &ApiTlsFiles,
-) -> anyhow::Result<CertifiedKey> {
+) -> Result<CertifiedKey> {
     let chain = read_certificates(certificate)
         .with_context(|| format!("api.certificate: {}", certificate.display()))?;
     ensure!(

@@ -8,7 +8,7 @@ use hyper::header::HeaderValue;
 use hyper::http::Extensions;
 use interlock_wire::v1;
 use prost::Message as _;
-use tonic::Status;
+use tonic::Result;
 use tonic::transport::server::UdsConnectInfo;
 
 use super::{Access, Caller, Token, bad_token};
@@ -70,7 +70,7 @@ impl Access {
     ///
     /// # Errors
     /// If the headers name no valid token.
-    pub fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller, Status> {
+    pub fn forwarded_caller(&self, headers: &HeaderMap) -> Result<Caller> {
         let name = headers
             .get(CALLER)
             .and_then(|name| name.to_str().ok())

@@ -24,7 +24,7 @@ use interlock_record::Time;
 use interlock_wire::methods::{Callers, Method};
 use interlock_wire::v1::Role;
 use interlock_wire::{ErrorReason, refusal, refusal_for_now};
-use tonic::Status;
+use tonic::{Result, Status};
 
 use crate::custody::SecretAccess;
 
@@ -122,7 +122,7 @@ impl Access {
         path: &str,
         headers: &HeaderMap,
         (at_socket, now): (bool, Time),
-    ) -> Result<AdmittedCall, Status> {
+    ) -> Result<AdmittedCall> {
         let method = Method::from_path(path);
         let rule = access_rule(method, path);
         let mut call = self.counts.begin(method, rule.map(|(path, _)| path), now);
@@ -146,7 +146,7 @@ impl Access {
         headers: &HeaderMap,
         (at_socket, now): (bool, Time),
         call: &mut CountedCall,
-    ) -> Result<(Caller, Option<OpenStream>), Status> {
+    ) -> Result<(Caller, Option<OpenStream>)> {
         match callers {
             Callers::Anybody if at_socket => return Ok((Caller::Owner, None)),
             Callers::Anybody => return Ok((Caller::Guest, None)),
@@ -250,7 +250,7 @@ fn bad_token() -> Status {
 ///
 /// # Errors
 /// The status for the caller, with the time after which there is one.
-pub fn take_call(token: &Token) -> Result<(), Status> {
+pub fn take_call(token: &Token) -> Result<()> {
     token.rate().take().map_err(|wait| {
         let why = format!(
             "the token {:?} has exceeded its limit of calls per second",
@@ -269,7 +269,7 @@ pub fn callers(path: &str) -> Option<Callers> {
 ///
 /// # Errors
 /// The status that the call itself would get.
-pub fn require_role_of(method: Method, caller: &Caller) -> Result<(), Status> {
+pub fn require_role_of(method: Method, caller: &Caller) -> Result<()> {
     let callers = method.spec().callers;
     if callers.role_sets().next().is_none() {
         return Err(Status::unimplemented(""));
@@ -303,7 +303,7 @@ pub fn needed_roles(callers: Callers) -> String {
 }
 
 /// Refuses a token that has none of the sets of roles in full.
-fn check_roles(path: &str, callers: Callers, token: &Token) -> Result<(), Status> {
+fn check_roles(path: &str, callers: Callers, token: &Token) -> Result<()> {
     let has_all = |set: &[Role]| set.iter().all(|role| token.has_any(&[*role]));
     if callers.role_sets().any(has_all) {
         return Ok(());

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_oidc::{KeySet, Provider};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -36,7 +36,7 @@ enum Source {
 
 impl ProviderKeys {
     /// Reads the configured files, and makes no request.
-    pub(super) fn new(config: &SsoConfig) -> anyhow::Result<Self> {
+    pub(super) fn new(config: &SsoConfig) -> Result<Self> {
         let (source, keys) = if let Some(file) = &config.keys_file {
             let keys = read(file)?;
             ensure!(!keys.is_empty(), "sso.keys_file: {NO_USABLE_KEY}");
@@ -89,7 +89,7 @@ impl ProviderKeys {
         }
     }
 
-    pub(super) async fn reload(&self) -> anyhow::Result<()> {
+    pub(super) async fn reload(&self) -> Result<()> {
         let keys = match &self.source {
             Source::File(file) => {
                 let file = file.clone();
@@ -104,7 +104,7 @@ impl ProviderKeys {
     }
 }
 
-fn read(file: &Path) -> anyhow::Result<KeySet> {
+fn read(file: &Path) -> Result<KeySet> {
     let context = || format!("sso.keys_file: {}", file.display());
     KeySet::parse(&interlock_files::read(file).with_context(context)?).with_context(context)
 }

@@ -8,7 +8,7 @@ use interlock_engine::local::Actor;
 use interlock_oidc::{IdToken, Identity};
 use interlock_record::Time;
 use interlock_wire::{ErrorReason, refusal, refusal_for_withheld_groups, v1};
-use tonic::Status;
+use tonic::Result;
 
 use super::Token;
 use super::provider_keys::ProviderKeys;
@@ -60,7 +60,7 @@ impl Sso {
     }
 
     /// The person behind an ID token, with the roles of their groups.
-    pub(super) fn verify(&self, text: &str, now: Time) -> Result<Arc<Token>, Status> {
+    pub(super) fn verify(&self, text: &str, now: Time) -> Result<Arc<Token>> {
         let SsoConfig {
             issuer,
             client_id,
@@ -108,7 +108,7 @@ impl Sso {
     }
 
     /// The caller's name in the logs, and the person's.
-    fn names(&self, identity: &Identity) -> Result<(String, String), Status> {
+    fn names(&self, identity: &Identity) -> Result<(String, String)> {
         let claim = &self.config.name_claim;
         let unusable = |why: &str| {
             let why = format!("the ID token's claim {claim:?} cannot name a person: {why}");

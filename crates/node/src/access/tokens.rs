@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_node_transport::system::Mutex;
 use interlock_node_transport::system::clock::random;
 use interlock_record::{Time, hex};
@@ -52,7 +52,7 @@ impl Usage {
 }
 
 impl Token {
-    fn new(row: &TokenRow) -> anyhow::Result<Self> {
+    fn new(row: &TokenRow) -> Result<Self> {
         let time = |text: &str| text.parse::<Time>().with_context(|| format!("{text:?}"));
         let role = |name: &String| {
             let role = Role::from_str_name(&format!("ROLE_{name}"));
@@ -64,7 +64,7 @@ impl Token {
         let shown = v1::Token {
             id: row.id.clone(),
             name: row.name.clone(),
-            roles: row.roles.iter().map(role).collect::<anyhow::Result<_>>()?,
+            roles: row.roles.iter().map(role).collect::<Result<_>>()?,
             created_at: Some(interlock_wire::timestamp(time(&row.created_at)?)),
             expires_at: expires_at.map(interlock_wire::timestamp),
             calls_per_second: row.calls_per_second,
@@ -190,7 +190,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// When it cannot be read, or is none of this version.
-    pub(crate) fn open(file: &Path, access: SecretAccess) -> anyhow::Result<Self> {
+    pub(crate) fn open(file: &Path, access: SecretAccess) -> Result<Self> {
         let wrong = || format!("the tokens in {}", file.display());
         let tokens = match interlock_files::read_to_string(file) {
             Ok(text) => {
@@ -231,7 +231,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// If the tokens cannot be encoded.
-    pub fn export(&self) -> anyhow::Result<(u64, String)> {
+    pub fn export(&self) -> Result<(u64, String)> {
         let version = self.version();
         Ok((version, token_file::to_text(self.rows())?))
     }
@@ -241,7 +241,7 @@ impl TokenStore {
     ///
     /// # Errors
     /// If `text` is not a valid file of tokens. Then nothing has changed.
-    pub fn replace(&self, text: &str) -> anyhow::Result<anyhow::Result<()>> {
+    pub fn replace(&self, text: &str) -> Result<Result<()>> {
         let mut new = read(text)?;
         let _writing = self.writing.lock();
         let mut tokens = self.tokens.lock();
@@ -362,7 +362,7 @@ impl TokenStore {
     }
 
     /// Replaces the file as a whole.
-    fn write(&self, token: Vec<TokenRow>) -> anyhow::Result<()> {
+    fn write(&self, token: Vec<TokenRow>) -> Result<()> {
         let text = token_file::to_text(token)?;
         interlock_files::replace(&self.file, 0o600, |file| file.write_all(text.as_bytes()))
             .map(drop)
@@ -371,7 +371,7 @@ impl TokenStore {
 }
 
 /// The tokens in the text of a file.
-fn read(text: &str) -> anyhow::Result<Tokens> {
+fn read(text: &str) -> Result<Tokens> {
     let mut tokens = Tokens::new();
     for row in token_file::parse(text)? {
         let token = Token::new(&row).with_context(|| row.name.clone())?;

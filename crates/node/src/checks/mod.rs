@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::CheckRow;
 use interlock_node_transport::system::Mutex;
 use interlock_record::{SubjectTag, Time};
@@ -96,12 +96,7 @@ impl CheckLog {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub fn read(
-        &self,
-        store: &Store,
-        tags: &[SubjectTag],
-        now: Time,
-    ) -> Result<Vec<CheckRow>, LedgerError> {
+    pub fn read(&self, store: &Store, tags: &[SubjectTag], now: Time) -> Result<Vec<CheckRow>> {
         let is_asked = |row: &&CheckRow| tags.iter().any(|tag| row.subject == tag.0);
         // The queue comes first, because rows move from there to the store.
         let queued = self

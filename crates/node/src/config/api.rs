@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use interlock_node_transport::config::ip_and_port;
 use interlock_node_transport::system::private_socket;
 use interlock_record::Span;
@@ -43,7 +43,7 @@ impl ApiConfig {
     ///
     /// # Errors
     /// When one of them is missing.
-    pub fn tls(&self) -> anyhow::Result<Option<ApiTlsFiles>> {
+    pub fn tls(&self) -> Result<Option<ApiTlsFiles>> {
         let clients = self.client_certificates.clone();
         match (self.certificate.clone(), self.key.clone()) {
             (Some(certificate), Some(key)) => {
@@ -65,7 +65,7 @@ impl ApiConfig {
     }
 
     /// Whether the socket's path is short enough to listen at.
-    pub(super) fn check_socket_path(&self) -> anyhow::Result<()> {
+    pub(super) fn check_socket_path(&self) -> Result<()> {
         std::os::unix::net::SocketAddr::from_pathname(&self.socket)
             .map(drop)
             .with_context(|| {
@@ -80,7 +80,7 @@ impl ApiConfig {
     ///
     /// # Errors
     /// With the setting that does not.
-    pub(super) fn check(&self) -> anyhow::Result<()> {
+    pub(super) fn check(&self) -> Result<()> {
         let is_encrypted = self.tls()?.is_some();
         if let Some(listen) = self.listen
             && !listen.ip().is_loopback()

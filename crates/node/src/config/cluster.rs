@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::ensure;
+use anyhow::{Result, ensure};
 use interlock_cluster::{Database, Settings};
 use interlock_node_transport::config::{DatabaseConfig, host_and_port, required_host_and_port};
 use interlock_node_transport::system::clock::duration;
@@ -83,7 +83,7 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// When the password or the certificates cannot be read.
-    pub fn settings(&self, access: SecretAccess) -> anyhow::Result<Settings> {
+    pub fn settings(&self, access: SecretAccess) -> Result<Settings> {
         self.connection().settings(access)
     }
 
@@ -91,7 +91,7 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// As [`Self::settings`], or when the URL is invalid.
-    pub fn connect(&self, access: SecretAccess) -> anyhow::Result<Database> {
+    pub fn connect(&self, access: SecretAccess) -> Result<Database> {
         self.connection().connect(access)
     }
 
@@ -110,7 +110,7 @@ impl ClusterConfig {
         }
     }
 
-    pub(super) fn check(&self, config: &Config) -> anyhow::Result<()> {
+    pub(super) fn check(&self, config: &Config) -> Result<()> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
         ensure!(
             (1..=MAX_NAME_BYTES).contains(&self.name.len()) && self.name.bytes().all(is_plain),

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_engine::ledger::{Feature, Ledger};
 use interlock_engine::local::CounterUse;
 use interlock_engine::replica::lacks_counter;
@@ -62,7 +62,7 @@ impl CounterConfig {
         })
     }
 
-    pub(super) fn check(&self) -> anyhow::Result<()> {
+    pub(super) fn check(&self) -> Result<()> {
         let is_address = |address: &String| {
             address.rsplit_once(':').is_some_and(|(host, port)| {
                 !host.is_empty() && !host.contains(['/', ' ']) && port.parse::<u16>().is_ok()
@@ -122,7 +122,7 @@ impl Config {
     ///
     /// # Errors
     /// [`LACKS_COUNTER`], or the store cannot be read.
-    pub fn check_activity_rules(&self, charters: &Charters) -> anyhow::Result<()> {
+    pub fn check_activity_rules(&self, charters: &Charters) -> Result<()> {
         let now = now();
         let scheduled = charters
             .scheduled()
@@ -142,7 +142,7 @@ impl Config {
     ///
     /// # Errors
     /// If the configuration lacks that counter, or the store cannot be read.
-    pub fn keep_counter(&self, store: &dyn Ledger) -> anyhow::Result<()> {
+    pub fn keep_counter(&self, store: &dyn Ledger) -> Result<()> {
         let marker = self.counter_marker();
         ensure!(
             self.counter.is_some() || !(marker.exists() || Feature::Counter.is_used_by(store)?),
@@ -153,7 +153,7 @@ impl Config {
 }
 
 /// Creates the file that [`Config::counter_marker`] names.
-pub(crate) fn create_counter_marker(marker: &Path) -> anyhow::Result<()> {
+pub(crate) fn create_counter_marker(marker: &Path) -> Result<()> {
     std::fs::File::create(marker)
         .and_then(|it| it.sync_all())
         .with_context(|| format!("cannot create {}", marker.display()))

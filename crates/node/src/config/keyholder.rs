@@ -4,7 +4,7 @@ use std::os::unix::fs::FileTypeExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use interlock_record::{FeedId, PublicKey, Signer, SigningKey};
 use serde::Deserialize;
 
@@ -35,7 +35,7 @@ type FeedSigner = (Arc<dyn Signer>, Option<Arc<ExternalSigner>>);
 
 impl Config {
     /// Where the key is.
-    pub(super) fn keyholder(&self) -> anyhow::Result<Keyholder> {
+    pub(super) fn keyholder(&self) -> Result<Keyholder> {
         let Some(signer) = &self.signer else {
             let Some(file) = &self.feed_key else {
                 bail!("expected feed_key or signer, got neither")
@@ -61,7 +61,7 @@ impl Config {
     }
 
     /// What signs with the feed's key, which is sure to be the charter's.
-    pub(super) fn signer_of(&self, feed: FeedId, named: PublicKey) -> anyhow::Result<FeedSigner> {
+    pub(super) fn signer_of(&self, feed: FeedId, named: PublicKey) -> Result<FeedSigner> {
         let path = match self.keyholder()? {
             Keyholder::Signer(way) => {
                 if let SignerAddress::Socket(socket) = &way {
@@ -90,7 +90,7 @@ impl Config {
         Ok((Arc::new(key), None))
     }
 
-    pub(super) fn open_key(&self, path: &Path, key: KeyFile) -> anyhow::Result<SigningKey> {
+    pub(super) fn open_key(&self, path: &Path, key: KeyFile) -> Result<SigningKey> {
         let seed = match key {
             KeyFile::Plain(seed) => seed,
             KeyFile::Encrypted(key) => {
@@ -107,7 +107,7 @@ impl Config {
     ///
     /// # Errors
     /// When the key cannot be read, or the signer does not answer.
-    pub fn joining_signer(&self) -> anyhow::Result<Arc<dyn Signer>> {
+    pub fn joining_signer(&self) -> Result<Arc<dyn Signer>> {
         Ok(match self.keyholder()? {
             Keyholder::File(path) => {
                 Arc::new(self.open_key(&path, KeyFile::read(&path, self.secret_access())?)?)
@@ -118,7 +118,7 @@ impl Config {
 }
 
 /// Refuses a path at which no signer can ever listen. A missing socket is only an outage.
-pub(super) fn check_socket(path: &Path) -> anyhow::Result<()> {
+pub(super) fn check_socket(path: &Path) -> Result<()> {
     let is_other = std::fs::metadata(path).is_ok_and(|found| !found.file_type().is_socket());
     ensure!(
         !is_other,

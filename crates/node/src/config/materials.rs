@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_engine::local::LocalSettings;
 use interlock_node_transport::config::secret;
 use interlock_node_transport::system::clock::Clock;
@@ -51,7 +51,7 @@ impl Config {
     ///
     /// # Errors
     /// When a file cannot be read or is wrong, or when they do not fit together.
-    pub fn materials(self) -> anyhow::Result<LoadedConfig> {
+    pub fn materials(self) -> Result<LoadedConfig> {
         let (first, later, charters) = self.charters()?;
         let (feed, key) = self.named_in(&charters)?;
         let (signer, external_signer) = self.signer_of(feed, key)?;
@@ -91,13 +91,13 @@ impl Config {
         FeedId::new(self.member, self.feed)
     }
 
-    fn clock_for(&self, charters: &Charters) -> anyhow::Result<Clock> {
+    fn clock_for(&self, charters: &Charters) -> Result<Clock> {
         self.clock
             .as_ref()
             .map_or_else(|| Ok(Clock::system()), |own| own.clock(charters.newest()))
     }
 
-    pub(super) fn counter_key(&self) -> anyhow::Result<Option<CounterKey>> {
+    pub(super) fn counter_key(&self) -> Result<Option<CounterKey>> {
         self.counter
             .as_ref()
             .map(|it| Ok(CounterKey::new(&*secret(&it.key, self.secret_access())?)))
@@ -105,7 +105,7 @@ impl Config {
     }
 
     /// The first charter, later versions that came with it, and what holds.
-    pub(super) fn charters(&self) -> anyhow::Result<(Charter, Vec<SignedCharter>, Charters)> {
+    pub(super) fn charters(&self) -> Result<(Charter, Vec<SignedCharter>, Charters)> {
         let name = self.charter.display().to_string();
         let text = interlock_files::read_to_string(&self.charter)
             .with_context(|| format!("cannot read the charter {name}"))?;
@@ -145,14 +145,14 @@ impl Config {
     ///
     /// # Errors
     /// When either cannot be read, or a version does not verify.
-    pub fn known_charters(&self) -> anyhow::Result<Charters> {
+    pub fn known_charters(&self) -> Result<Charters> {
         let (.., charters) = self.charters()?;
         let stored = interlock_store::stored_charters(&self.data)?;
         Ok(charters.with_all(&self.data.display().to_string(), &stored)?)
     }
 
     /// The node's feed, with the key that the charter names for it.
-    pub(super) fn named_in(&self, charters: &Charters) -> anyhow::Result<(FeedId, PublicKey)> {
+    pub(super) fn named_in(&self, charters: &Charters) -> Result<(FeedId, PublicKey)> {
         let feed = self.feed_id();
         let named = charters.feed(feed).with_context(|| {
             format!("the charter {} does not name feed {feed}: if a later version does, get it with `interlock charter export` at another node", self.charter.display())
@@ -161,7 +161,7 @@ impl Config {
     }
 
     /// The program's own placeholders, and the member's.
-    pub(super) fn placeholders(&self) -> anyhow::Result<Placeholders> {
+    pub(super) fn placeholders(&self) -> Result<Placeholders> {
         let mut placeholders = Placeholders::default();
         if let Some(path) = &self.placeholders {
             let name = path.display();
@@ -175,7 +175,7 @@ impl Config {
     }
 
     /// Whether the peppers can be read, and are the charter's, where that is known.
-    pub(super) fn check_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
+    pub(super) fn check_peppers(&self, charters: Option<&Charters>) -> Result<()> {
         let peppers = self.read_peppers(charters)?;
         // An invalid clock is reported with the settings.
         let known = charters.and_then(|it| Some((it, self.clock_for(it).ok()?.now())));
@@ -192,7 +192,7 @@ impl Config {
         peppers: &Peppers,
         stored: &Charters,
         now: Time,
-    ) -> anyhow::Result<()> {
+    ) -> Result<()> {
         let (feed, _) = self.named_in(stored)?;
         match peppers.check(stored, now) {
             Err(error) if error.is::<MissingPepper>() && stored.retired_by(feed).is_some() => {
@@ -203,7 +203,7 @@ impl Config {
     }
 
     /// Reads the peppers, and checks each against the known versions that name its epoch.
-    fn read_peppers(&self, charters: Option<&Charters>) -> anyhow::Result<Peppers> {
+    fn read_peppers(&self, charters: Option<&Charters>) -> Result<Peppers> {
         let first_epoch = charters.map_or(1, |charters| charters.chain()[0].pepper_epoch);
         let mut peppers = BTreeMap::new();
         for (key, path) in self.pepper_files(first_epoch)? {
@@ -227,7 +227,7 @@ impl Config {
     ///
     /// # Errors
     /// When an epoch is not a number.
-    pub fn pepper_files(&self, first_epoch: u32) -> anyhow::Result<BTreeMap<PepperKey, PathBuf>> {
+    pub fn pepper_files(&self, first_epoch: u32) -> Result<BTreeMap<PepperKey, PathBuf>> {
         match &self.pepper {
             PepperFiles::One(file) => Ok(BTreeMap::from([(
                 PepperKey::scheduled(first_epoch),

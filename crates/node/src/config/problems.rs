@@ -4,7 +4,7 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_rules::charter::Charters;
 
 use super::keyholder::{Keyholder, check_socket};
@@ -69,7 +69,7 @@ impl Config {
     /// starts no signer, and asks nobody for a passphrase.
     pub fn problems(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
-        let mut note = |with, checked: anyhow::Result<()>| {
+        let mut note = |with, checked: Result<()>| {
             problems.extend(checked.err().map(|error| Problem { with, error }));
         };
 
@@ -126,7 +126,7 @@ impl Config {
     ///
     /// # Errors
     /// When the charter cannot be read.
-    pub fn addresses(&self) -> anyhow::Result<Vec<String>> {
+    pub fn addresses(&self) -> Result<Vec<String>> {
         if let Some(listen) = &self.listen {
             return Ok(vec![listen.clone()]);
         }
@@ -140,7 +140,7 @@ impl Config {
 
     /// Asks the signer at `signer.socket` whether it has the charter's key. `None` if there is no
     /// such setting, or if it or the charter is among the [problems](Self::problems).
-    pub fn probe_signer(&self) -> Option<anyhow::Result<()>> {
+    pub fn probe_signer(&self) -> Option<Result<()>> {
         let path = self.signer.as_ref()?.socket.clone()?;
         check_socket(&path).ok()?;
         let socket = SignerAddress::Socket(path);
@@ -154,7 +154,7 @@ impl Config {
 
     /// Loads the identity provider's keys as the node does. `None` if there is no `[sso]`, or if
     /// that table is among the [problems](Self::problems).
-    pub async fn probe_identity_provider(&self) -> Option<anyhow::Result<()>> {
+    pub async fn probe_identity_provider(&self) -> Option<Result<()>> {
         let sso = Sso::new(self.sso.as_ref()?).ok()?;
         Some(sso.load_keys().await)
     }
@@ -172,7 +172,7 @@ impl Config {
     }
 
     /// The passphrase may be available only where the node runs, or known only to its operator.
-    fn has_passphrase(&self) -> anyhow::Result<bool> {
+    fn has_passphrase(&self) -> Result<bool> {
         Ok(match PassphraseSource::try_from(self.passphrase.clone())? {
             PassphraseSource::File(_) => true,
             PassphraseSource::Environment(name) => std::env::var_os(name).is_some(),
@@ -180,7 +180,7 @@ impl Config {
         })
     }
 
-    fn check_keyholder(&self, charters: Option<&Charters>) -> anyhow::Result<()> {
+    fn check_keyholder(&self, charters: Option<&Charters>) -> Result<()> {
         let path = match self.keyholder()? {
             Keyholder::File(path) => path,
             Keyholder::Signer(SignerAddress::Socket(socket)) => return check_socket(&socket),
@@ -205,7 +205,7 @@ impl Config {
         Ok(())
     }
 
-    fn check_counter(&self) -> anyhow::Result<()> {
+    fn check_counter(&self) -> Result<()> {
         ensure!(
             self.counter.is_some() || !self.counter_marker().exists(),
             MISSING_COUNTER
@@ -218,7 +218,7 @@ impl Config {
 ///
 /// # Errors
 /// When there is no such executable file.
-pub fn find_program(name: &str) -> anyhow::Result<PathBuf> {
+pub fn find_program(name: &str) -> Result<PathBuf> {
     let is_program = |path: &Path| {
         let found = std::fs::metadata(path);
         found.is_ok_and(|found| found.is_file() && found.permissions().mode() & 0o111 != 0)

@@ -6,7 +6,7 @@ use std::time::Duration;
 use interlock_engine::replica::BatchLimits;
 use interlock_record::SubjectTag;
 use interlock_wire::{ErrorReason, refusal};
-use tonic::Status;
+use tonic::Result;
 
 /// How long a slow look-up takes: longer than most backends wait.
 pub const SLOW_LOOKUP: Duration = Duration::from_secs(5);
@@ -31,10 +31,7 @@ impl Sandbox {
     ///
     /// # Errors
     /// If one of the subjects is configured to fail.
-    pub fn disturb_counter(
-        &self,
-        mut subjects: impl Iterator<Item = SubjectTag>,
-    ) -> Result<(), Status> {
+    pub fn disturb_counter(&self, mut subjects: impl Iterator<Item = SubjectTag>) -> Result<()> {
         if subjects.any(|tag| self.uncounted.contains(&tag)) {
             let why = "the sandbox simulates an outage of the counter for this identifier";
             return Err(refusal(ErrorReason::CounterUnavailable, why));
@@ -51,7 +48,7 @@ impl Sandbox {
     ///
     /// # Errors
     /// The status for the caller.
-    pub async fn disturb(&self, subjects: &[SubjectTag]) -> Result<(), Status> {
+    pub async fn disturb(&self, subjects: &[SubjectTag]) -> Result<()> {
         if subjects.iter().any(|tag| self.slow.contains(tag)) {
             tokio::time::sleep(SLOW_LOOKUP).await;
         }

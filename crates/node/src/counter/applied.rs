@@ -1,7 +1,7 @@
 //! Checks in the copies that the counter has applied a loan's state. Only then may `renew_every` leave out
 //! the reports that repeat it. The counter ignores a state that precedes a close, but may accept the next.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_record::{ActivityKind, Time};
 use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::{Entry, Loan, time};
@@ -35,7 +35,7 @@ impl ExpectedEntry {
     }
 
     /// Lists the loans whose entries the copies lack as unapplied. Each borrower's copies are read once.
-    pub(super) fn verify(mut all: Vec<Self>, draft: &mut CopyDraft<'_>) -> Result<(), LedgerError> {
+    pub(super) fn verify(mut all: Vec<Self>, draft: &mut CopyDraft<'_>) -> Result<()> {
         all.sort_by(|one, other| one.subject.cmp(&other.subject));
         for of_borrower in all.chunk_by(|one, next| one.subject == next.subject) {
             let row = draft.row(&of_borrower[0].subject)?;

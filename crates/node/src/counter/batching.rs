@@ -13,8 +13,8 @@ use interlock_wire::counter::{
 use prost::Message as _;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::sleep;
-use tonic::Status;
 use tonic::transport::Channel;
+use tonic::{Result, Status};
 
 /// Up to this many simultaneous checks are sent at once, each in its own call.
 const MAX_UNBATCHED: usize = 8;
@@ -23,7 +23,7 @@ const LINGER: Duration = Duration::from_millis(1);
 /// A larger check is sent alone, so that a batch and its response fit in a message.
 const MAX_CHECK_BYTES: usize = 2_048;
 
-type Reply = oneshot::Sender<Result<CallResponse, Status>>;
+type Reply = oneshot::Sender<Result<CallResponse>>;
 
 pub(super) struct InstanceClient {
     client: CounterClient<Channel>,
@@ -43,10 +43,7 @@ impl InstanceClient {
         })
     }
 
-    pub(super) async fn call(
-        self: &Arc<Self>,
-        mut request: CallRequest,
-    ) -> Result<CallResponse, Status> {
+    pub(super) async fn call(self: &Arc<Self>, mut request: CallRequest) -> Result<CallResponse> {
         let is_check = request.operation.as_ref().is_some_and(Operation::is_check);
         let permit = self.unbatched.try_acquire();
         if is_check
@@ -67,7 +64,7 @@ impl InstanceClient {
     fn enqueue(
         self: &Arc<Self>,
         check: &mut CallRequest,
-    ) -> Option<oneshot::Receiver<Result<CallResponse, Status>>> {
+    ) -> Option<oneshot::Receiver<Result<CallResponse>>> {
         let (reply, receiver) = oneshot::channel();
         let mut waiting = self.waiting.lock();
         match waiting.len() {

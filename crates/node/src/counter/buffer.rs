@@ -18,7 +18,7 @@ use interlock_wire::v1::ActivityKind;
 use prost::Message as _;
 use tokio::time::{sleep, timeout};
 use tonic::transport::Channel;
-use tonic::{Code, Status};
+use tonic::{Code, Result, Status};
 
 use super::copies::CopyDraft;
 use super::{Counter, CounterContext};
@@ -76,7 +76,7 @@ impl CopyBuffer {
     ///
     /// # Errors
     /// If the batch cannot be decoded.
-    pub fn push_forwarded(&self, mut encoded: &[u8]) -> Result<(), Status> {
+    pub fn push_forwarded(&self, mut encoded: &[u8]) -> Result<()> {
         while !encoded.is_empty() {
             let mut response = CallResponse::decode_length_delimited(&mut encoded)
                 .map_err(|error| Status::invalid_argument(error.to_string()))?;
@@ -182,7 +182,7 @@ pub struct CopyWriter<'a> {
 }
 
 impl CopyWriter<'_> {
-    pub(super) async fn store_buffer(self) -> Result<(), Status> {
+    pub(super) async fn store_buffer(self) -> Result<()> {
         self.update(|_| Ok(())).await
     }
 
@@ -190,7 +190,7 @@ impl CopyWriter<'_> {
     pub(super) async fn update<T: Send + 'static>(
         self,
         change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
-    ) -> Result<T, Status> {
+    ) -> Result<T> {
         let mut is_interrupted = self.counter.updating_copies.lock().await;
         if std::mem::replace(&mut *is_interrupted, true) {
             // The commit of a cancelled update may still be in the writer's queue.
@@ -211,7 +211,7 @@ impl CopyWriter<'_> {
         self,
         batch: Batch,
         change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
-    ) -> Result<T, Status> {
+    ) -> Result<T> {
         let buffered = batch.clone();
         let (result, changes, deleted, sent) = self
             .node
@@ -258,7 +258,7 @@ impl CopyWriter<'_> {
     }
 
     /// Commits in order, and usually in one step.
-    async fn commit(self, inputs: Vec<Input>) -> Result<(), Status> {
+    async fn commit(self, inputs: Vec<Input>) -> Result<()> {
         let mut begun = Vec::new();
         for input in inputs {
             begun.push(self.writer.begin_commit(input).await?);

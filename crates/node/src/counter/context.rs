@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::local::LocalSettings;
 use interlock_node_transport::system::clock::Clock;
 use interlock_node_transport::system::shared::Shared;
@@ -68,7 +68,7 @@ impl CounterContext {
     /// Reads the store on a thread that may block.
     pub(super) fn read<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Store) -> Result<T, LedgerError> + Send + 'static,
+        work: impl FnOnce(&Store) -> Result<T> + Send + 'static,
     ) -> impl Future<Output = Result<T, Status>> {
         let store = self.store.clone();
         read_for_stream(move || work(&store))

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyChanges, CopyKey};
-use interlock_engine::ledger::{Column, Ledger, LedgerError, end_of_prefix};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Result, end_of_prefix};
 use interlock_record::ActivityKind;
 use interlock_rules::limits::activity_kept;
 use interlock_wire::counter::{
@@ -49,7 +49,7 @@ impl<'a> CopyDraft<'a> {
         }
     }
 
-    pub(super) fn get<M: Message + Default>(&self, key: &[u8]) -> Result<Option<M>, LedgerError> {
+    pub(super) fn get<M: Message + Default>(&self, key: &[u8]) -> Result<Option<M>> {
         let bytes = match self.changes.rows.get(key) {
             Some(changed) => changed.clone(),
             None => self.ledger.get(Column::Retention, key)?,
@@ -62,7 +62,7 @@ impl<'a> CopyDraft<'a> {
         &self,
         kind: CopyKey,
         names: &[&'n Vec<u8>],
-    ) -> Result<Vec<(&'n Vec<u8>, M)>, LedgerError> {
+    ) -> Result<Vec<(&'n Vec<u8>, M)>> {
         let keys: Vec<_> = names.iter().map(|name| kind.of(name)).collect();
         let keys: Vec<_> = keys.iter().map(Vec::as_slice).collect();
         let stored = self.ledger.get_many(Column::Retention, &keys)?;
@@ -87,15 +87,11 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// A page of the committed keys that follow `after`. Neither includes the prefix.
-    pub(super) fn page(&self, prefix: &[u8], after: &[u8]) -> Result<Vec<Vec<u8>>, LedgerError> {
+    pub(super) fn page(&self, prefix: &[u8], after: &[u8]) -> Result<Vec<Vec<u8>>> {
         Ok(self.page_with_values(prefix, after)?.into_keys().collect())
     }
 
-    fn page_with_values(
-        &self,
-        prefix: &[u8],
-        after: &[u8],
-    ) -> Result<BTreeMap<Vec<u8>, Vec<u8>>, LedgerError> {
+    fn page_with_values(&self, prefix: &[u8], after: &[u8]) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
         let from = [prefix, after, &[0]].concat();
         let rows =
             self.ledger
@@ -107,7 +103,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// Adds what the counter has returned, in any order.
-    pub(super) fn add(&mut self, copies: &Copies) -> Result<(), LedgerError> {
+    pub(super) fn add(&mut self, copies: &Copies) -> Result<()> {
         for tombstone in &copies.tombstones {
             self.add_tombstone(tombstone)?;
         }
@@ -117,7 +113,7 @@ impl<'a> CopyDraft<'a> {
         Ok(())
     }
 
-    fn add_tombstone(&mut self, tombstone: &Tombstone) -> Result<(), LedgerError> {
+    fn add_tombstone(&mut self, tombstone: &Tombstone) -> Result<()> {
         if self
             .tombstone(&tombstone.id)?
             .is_some_and(|known| !tombstone.supersedes(&known))
@@ -142,7 +138,7 @@ impl<'a> CopyDraft<'a> {
         Ok(())
     }
 
-    fn add_to_row(&mut self, subject: &[u8], copies: &[EntryCopy]) -> Result<(), LedgerError> {
+    fn add_to_row(&mut self, subject: &[u8], copies: &[EntryCopy]) -> Result<()> {
         let mut row = self.row(subject)?;
         let mut is_changed = false;
         let expiry = Expiry::new(row.iter().map(|it| &it.0));
@@ -186,7 +182,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// Adds a loan's entry to the index of disputed ones, if it belongs there.
-    fn index_dispute(&mut self, entry: &Entry) -> Result<(), LedgerError> {
+    fn index_dispute(&mut self, entry: &Entry) -> Result<()> {
         if is_disputed_loan(entry) {
             let key = CopyKey::Disputed.of(&entry.id);
             if self.get::<bool>(&key)?.is_none() {
@@ -222,7 +218,7 @@ impl<'a> CopyDraft<'a> {
         kind: CopyKey,
         after: &[u8],
         now: i64,
-    ) -> Result<Option<Vec<u8>>, LedgerError> {
+    ) -> Result<Option<Vec<u8>>> {
         let page = self.page_with_values(kind.prefix(), after)?;
         let oldest_tombstone = now.saturating_sub(activity_kept(ActivityKind::Granted).micros());
 
@@ -249,11 +245,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// A page of entries or tombstones to resend, and its last key, which is empty at the end.
-    pub(super) fn resend_page(
-        &self,
-        kind: CopyKey,
-        after: &[u8],
-    ) -> Result<(Copies, Vec<u8>), LedgerError> {
+    pub(super) fn resend_page(&self, kind: CopyKey, after: &[u8]) -> Result<(Copies, Vec<u8>)> {
         let mut page = Copies::default();
         let mut last = Vec::new();
         let mut bytes = 0;
@@ -275,10 +267,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// The tombstones of these ids, and their whole rows, because links and applications need each other.
-    pub(super) fn held<'i>(
-        &self,
-        ids: impl IntoIterator<Item = &'i Vec<u8>>,
-    ) -> Result<Copies, LedgerError> {
+    pub(super) fn held<'i>(&self, ids: impl IntoIterator<Item = &'i Vec<u8>>) -> Result<Copies> {
         let ids = Vec::from_iter(ids);
         let tombstones = self.get_many::<Tombstone>(CopyKey::Tombstone, &ids)?;
         let tombstones = tombstones.into_iter().map(|(id, it)| Tombstone {
@@ -296,7 +285,7 @@ impl<'a> CopyDraft<'a> {
     }
 
     /// The subjects of the changes of which there is no copy.
-    pub(super) fn uncopied(&self, changes: &[Change]) -> Result<Vec<Vec<u8>>, LedgerError> {
+    pub(super) fn uncopied(&self, changes: &[Change]) -> Result<Vec<Vec<u8>>> {
         let mut subjects = BTreeSet::new();
         for same in changes.chunk_by(|a, b| a.subject == b.subject) {
             let known: Vec<_> = self
@@ -312,7 +301,7 @@ impl<'a> CopyDraft<'a> {
         Ok(subjects.into_iter().collect())
     }
 
-    pub(super) fn deleted_at(&self, entry: &Entry) -> Result<Option<i64>, LedgerError> {
+    pub(super) fn deleted_at(&self, entry: &Entry) -> Result<Option<i64>> {
         Ok(self
             .tombstone(&entry.id)?
             .filter(|it| it.deletes(entry))
@@ -335,7 +324,7 @@ impl<'a> CopyDraft<'a> {
         }
     }
 
-    pub(super) fn marks(&self) -> Result<StoredMarks, LedgerError> {
+    pub(super) fn marks(&self) -> Result<StoredMarks> {
         let names = self.page(CopyKey::Marks.prefix(), &[])?;
         let mut stored = StoredMarks {
             has_more: names.len() == MAX_BATCH,
@@ -356,7 +345,7 @@ impl<'a> CopyDraft<'a> {
         Ok(stored)
     }
 
-    pub(super) fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>, LedgerError> {
+    pub(super) fn tombstone(&self, id: &[u8]) -> Result<Option<Tombstone>> {
         let stored = self.get::<Tombstone>(&CopyKey::Tombstone.of(id))?;
         Ok(stored.map(|it| Tombstone {
             id: id.to_vec(),
@@ -364,17 +353,17 @@ impl<'a> CopyDraft<'a> {
         }))
     }
 
-    pub(super) fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    pub(super) fn subject(&self, id: &[u8]) -> Result<Option<Vec<u8>>> {
         self.get(&CopyKey::Subject.of(id))
     }
 
-    pub(super) fn stored(&self, subject: &[u8]) -> Result<Copies, LedgerError> {
+    pub(super) fn stored(&self, subject: &[u8]) -> Result<Copies> {
         Ok(self
             .get::<Copies>(&CopyKey::Entries.of(subject))?
             .unwrap_or_default())
     }
 
-    pub(super) fn row(&self, subject: &[u8]) -> Result<Row, LedgerError> {
+    pub(super) fn row(&self, subject: &[u8]) -> Result<Row> {
         let copies = self.stored(subject)?.entries;
         Ok(copies
             .into_iter()
@@ -399,7 +388,7 @@ impl<'a> CopyDraft<'a> {
     }
 }
 
-fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M, LedgerError> {
+fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M> {
     M::decode(bytes).map_err(|error| LedgerError::Corrupt {
         column: Column::Retention.name(),
         what: error.to_string(),

@@ -8,7 +8,7 @@ use interlock_record::MemberId;
 use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{Entry, MAX_IDS};
 use prost::Message as _;
-use tonic::Status;
+use tonic::Result;
 
 use super::{Counter, CounterContext};
 use crate::writer::WriterHandle;
@@ -21,11 +21,7 @@ impl Counter {
     ///
     /// # Errors
     /// If the counter is unavailable, or the store cannot be read or written.
-    pub async fn copy_disputes(
-        &self,
-        node: &CounterContext,
-        writer: &WriterHandle,
-    ) -> Result<(), Status> {
+    pub async fn copy_disputes(&self, node: &CounterContext, writer: &WriterHandle) -> Result<()> {
         let _copying = self.copying_disputes.lock().await;
         let mut listed = self
             .list(node, Of::Disputed(true), Vec::new(), MAX_DISPUTE_PAGES)

@@ -9,7 +9,7 @@ use interlock_engine::ledger::{LedgerError, loan_key, row};
 use interlock_engine::replica::{CounterEntry, LoanBatch, LoanReport};
 use interlock_wire::counter::Entry;
 use tokio::time::timeout;
-use tonic::Status;
+use tonic::Result;
 
 use super::{Counter, CounterContext, NamedLoan};
 use crate::storage::reads::read_for_stream;
@@ -55,7 +55,7 @@ impl Counter {
         node: &CounterContext,
         loans: &[NamedLoan],
         batch: &mut LoanBatch,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let reports = batch.reports.iter();
         let dependencies: Vec<_> = reports.map(|it| Dependency::of(it, batch)).collect();
         let this = self.clone();
@@ -121,7 +121,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         wanted: &[WantedEntry],
-    ) -> Result<Vec<Entry>, Status> {
+    ) -> Result<Vec<Entry>> {
         let has_no_copies = self
             .health
             .borrow()

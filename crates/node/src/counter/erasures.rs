@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use interlock_engine::ledger::rows::{
     CopyChanges, CopyKey, CounterWrite, ErasedLoan, LoanRow, SealedRow,
 };
-use interlock_engine::ledger::{Column, LOANS, Ledger, LedgerError, number_key, row};
+use interlock_engine::ledger::{Column, LOANS, Ledger, Result, number_key, row};
 use interlock_engine::replica::Input;
 use interlock_record::{ActivityKind, MemberId, StatementId, SubjectTag, unhex};
 use interlock_rules::limits::activity_kept;
@@ -32,7 +32,7 @@ pub type NamedLoan = (String, Vec<SubjectTag>);
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>, LedgerError> {
+pub fn erased_at(ledger: &dyn Ledger, id: &[u8]) -> Result<Option<i64>> {
     CopyDraft::new(ledger).get(&CopyKey::Erasure.of(id))
 }
 
@@ -125,7 +125,7 @@ impl CopyWriter<'_> {
     /// These changes can be repeated, so unlike [`Self::update`] it takes no lock and stores no copies.
     async fn change_erasures<T: Send + 'static>(
         self,
-        change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T, LedgerError> + Send + 'static,
+        change: impl FnOnce(&mut CopyDraft<'_>) -> Result<T> + Send + 'static,
     ) -> Result<T, Status> {
         let (result, changes) = self
             .node
@@ -151,11 +151,7 @@ pub(super) struct ErasureFinder {
 
 impl ErasureFinder {
     /// Those of these loans that have an erasure or a tombstone. Few do, so all are looked up in one read.
-    fn ever_deleted(
-        &self,
-        loans: Vec<NamedLoan>,
-        ledger: &dyn Ledger,
-    ) -> Result<Vec<NamedLoan>, LedgerError> {
+    fn ever_deleted(&self, loans: Vec<NamedLoan>, ledger: &dyn Ledger) -> Result<Vec<NamedLoan>> {
         let mut keys = Vec::new();
         let mut places = Vec::new();
         for (number, tags) in &loans {
@@ -181,7 +177,7 @@ impl ErasureFinder {
         number: &str,
         tags: impl Iterator<Item = SubjectTag>,
         draft: &mut CopyDraft<'_>,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let tags: Vec<_> = tags.collect();
         let ids = self.key.loan_ids(self.member, number, &tags);
 
@@ -216,11 +212,7 @@ impl ErasureFinder {
     }
 
     /// Does so for a page of the stored loans. Returns its last key, if it has one.
-    fn note_page(
-        &self,
-        after: &[u8],
-        draft: &mut CopyDraft<'_>,
-    ) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn note_page(&self, after: &[u8], draft: &mut CopyDraft<'_>) -> Result<Option<Vec<u8>>> {
         let mut names = draft.page(LOANS, after)?;
         for name in &names {
             if let Some(loan) = row::<LoanRow>(draft.ledger, &[LOANS, name.as_slice()].concat())? {
@@ -232,7 +224,7 @@ impl ErasureFinder {
 }
 
 /// Since when the counter refuses the loan with these ids.
-fn barred_since(ids: &[Vec<u8>], draft: &CopyDraft<'_>) -> Result<Option<i64>, LedgerError> {
+fn barred_since(ids: &[Vec<u8>], draft: &CopyDraft<'_>) -> Result<Option<i64>> {
     let mut tombstones = Vec::new();
     for id in ids {
         if draft.subject(id)?.is_some() {
@@ -244,7 +236,7 @@ fn barred_since(ids: &[Vec<u8>], draft: &CopyDraft<'_>) -> Result<Option<i64>, L
 }
 
 /// Indexes the erasures in the next audit entries. Returns whether there may be more.
-fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool, LedgerError> {
+fn search_audit_page(draft: &mut CopyDraft<'_>) -> Result<bool> {
     let searched = draft
         .get::<u64>(CopyKey::AuditPosition.prefix())?
         .unwrap_or(0);

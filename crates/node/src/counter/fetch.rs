@@ -6,7 +6,7 @@ use interlock_counter_core::operations::DryRun;
 use interlock_engine::local::Mode;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Entry, Ids, LostPeriod, MAX_IDS, Tombstone};
-use tonic::Status;
+use tonic::Result;
 
 use super::plan::{CaseIds, Planner, ReplayState};
 use super::{Counter, CounterContext};
@@ -21,7 +21,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         mut cases: Vec<CaseIds>,
-    ) -> Result<Planner<'_>, Status> {
+    ) -> Result<Planner<'_>> {
         // The ledger is read first, so a deferred write that is released meanwhile is not missed.
         let mut planner = self.planner_with(node, &cases, Vec::new()).await?;
         if node.settings.mode == Mode::Simulated {
@@ -51,7 +51,7 @@ impl Counter {
         node: &CounterContext,
         cases: &[CaseIds],
         entries: Vec<Entry>,
-    ) -> Result<Planner<'_>, Status> {
+    ) -> Result<Planner<'_>> {
         Ok(Planner {
             replay: node.replay_state(cases.to_vec()).await?,
             key: &self.key,
@@ -69,7 +69,7 @@ impl Counter {
         node: &CounterContext,
         mut ids: Vec<Vec<u8>>,
         lost: LostPeriod,
-    ) -> Result<BTreeMap<Vec<u8>, Tombstone>, Status> {
+    ) -> Result<BTreeMap<Vec<u8>, Tombstone>> {
         let mut deleted = BTreeMap::new();
         while !ids.is_empty() {
             let page = ids.split_off(ids.len().saturating_sub(MAX_IDS));
@@ -95,7 +95,7 @@ impl CounterContext {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub async fn replay_state(&self, cases: Vec<CaseIds>) -> Result<ReplayState, Status> {
+    pub async fn replay_state(&self, cases: Vec<CaseIds>) -> Result<ReplayState> {
         if self.settings.mode == Mode::Simulated {
             return Ok(ReplayState::default());
         }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::LoanRow;
-use interlock_engine::ledger::{Ledger, LedgerError, loan_key};
+use interlock_engine::ledger::{Ledger, Result, loan_key};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{Copies, Entry, Expiry, Ids, MAX_BATCH, Put, Update};
@@ -39,7 +39,7 @@ impl Counter {
         node: &CounterContext,
         key: &[u8],
         loan: &LoanRow,
-    ) -> Result<bool, LedgerError> {
+    ) -> Result<bool> {
         let is_of_loan = |entry: Entry| {
             entry.kind() == ActivityKind::Granted
                 && self
@@ -124,11 +124,7 @@ impl Counter {
 
 impl CopyBuffer {
     /// The calls that send these updates. Blocks.
-    pub(super) fn puts(
-        &self,
-        ledger: &dyn Ledger,
-        updates: &[Update],
-    ) -> Result<Vec<Put>, LedgerError> {
+    pub(super) fn puts(&self, ledger: &dyn Ledger, updates: &[Update]) -> Result<Vec<Put>> {
         let parts = self.split(ledger, updates, named_ids)?.into_iter();
         Ok(parts
             .map(|(part, held)| Put {
@@ -145,7 +141,7 @@ impl CopyBuffer {
         ledger: &dyn Ledger,
         mut items: &'a [T],
         ids: impl Fn(&T) -> Vec<Vec<u8>>,
-    ) -> Result<Vec<(&'a [T], Copies)>, LedgerError> {
+    ) -> Result<Vec<(&'a [T], Copies)>> {
         let mut parts = Vec::new();
         let mut most = MAX_BATCH;
         while !items.is_empty() {

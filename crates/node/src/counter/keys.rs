@@ -4,7 +4,7 @@ use chacha20poly1305::aead::Aead as _;
 use chacha20poly1305::{KeyInit as _, XChaCha20Poly1305};
 use interlock_counter_core::key_hash::KeyHash;
 use interlock_engine::ledger::rows::{ImportRow, LoanRow};
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::{Ledger, Result};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::{CountedLoan, FeedActivity};
 use interlock_record::{Activity, ActivityKind, Digest, MemberId, StatementId, SubjectTag};
@@ -254,7 +254,7 @@ pub fn sender_of(import: &ImportRow) -> u64 {
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo, LedgerError> {
+pub fn undo_of(import: &ImportRow, ledger: &dyn Ledger) -> Result<Undo> {
     let repeats = import
         .repeats(ledger)?
         .iter()

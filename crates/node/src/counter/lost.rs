@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CopyKey, LostActivity};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
+use interlock_engine::ledger::{Column, Ledger as _, Result};
 use interlock_record::SubjectTag;
 use interlock_wire::counter::{Entry, EntryDispute};
 use interlock_wire::v1;
@@ -21,7 +21,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         loans: &[NamedLoan],
-    ) -> Result<Vec<Option<LostActivity>>, LedgerError> {
+    ) -> Result<Vec<Option<LostActivity>>> {
         let mut lost = vec![None; loans.len()];
         let mut keys = Vec::new();
         let mut owners = Vec::new();
@@ -54,7 +54,7 @@ impl Counter {
     pub fn loans_with_lost_entries(
         &self,
         node: &CounterContext,
-    ) -> Result<Vec<(NamedLoan, Entry)>, LedgerError> {
+    ) -> Result<Vec<(NamedLoan, Entry)>> {
         let prefix = CopyKey::Disputed.prefix();
         let index = node.store.prefix(Column::Retention, prefix)?;
         let ids = index
@@ -81,7 +81,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         tags: impl Iterator<Item = SubjectTag>,
-    ) -> Result<Vec<String>, LedgerError> {
+    ) -> Result<Vec<String>> {
         let copies = CopyDraft::new(&node.store);
         let mut numbers = Vec::new();
         for tag in tags {
@@ -99,7 +99,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         ids: impl IntoIterator<Item = Vec<u8>>,
-    ) -> Result<Vec<Entry>, LedgerError> {
+    ) -> Result<Vec<Entry>> {
         let ids: BTreeSet<_> = ids.into_iter().collect();
         let held = self.buffer.held(&node.store, &ids)?;
 

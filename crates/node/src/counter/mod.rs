@@ -41,7 +41,7 @@ use interlock_wire::counter::{self, CallRequest, CallResponse, Entry, List, MAX_
 use interlock_wire::{ErrorReason, refusal, v1, with_reason_trailer};
 use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::{Instant, timeout_at};
-use tonic::{Code, Status};
+use tonic::{Code, Result, Status};
 use tonic_types::StatusExt as _;
 
 use self::batching::InstanceClient;
@@ -75,9 +75,9 @@ pub struct Counter {
     /// The index of the instance to ask first.
     preferred: AtomicUsize,
     /// The result of the last poll.
-    health: watch::Sender<Result<Usage, Status>>,
+    health: watch::Sender<Result<Usage>>,
     /// The last item of the outbox that was sent, or why the last attempt failed.
-    sent: watch::Sender<Result<u64, Status>>,
+    sent: watch::Sender<Result<u64>>,
     has_work: Notify,
     /// Keeps an older list of disputes from replacing a newer one.
     copying_disputes: Mutex<()>,
@@ -209,11 +209,7 @@ impl Counter {
     ///
     /// # Panics
     /// If it is called before the node has connected.
-    pub async fn call(
-        &self,
-        node: &CounterContext,
-        operation: Operation,
-    ) -> Result<CallResponse, Status> {
+    pub async fn call(&self, node: &CounterContext, operation: Operation) -> Result<CallResponse> {
         if node.settings.mode == Mode::Simulated {
             return Err(unavailable(SIMULATED));
         }
@@ -265,7 +261,7 @@ impl Counter {
         client: &Arc<InstanceClient>,
         node: &CounterContext,
         operation: &Operation,
-    ) -> Result<CallResponse, Status> {
+    ) -> Result<CallResponse> {
         let charters = node.charters.now();
         let request = |operation| CallRequest {
             key_check: self.key.check().to_vec(),
@@ -305,13 +301,13 @@ impl Counter {
     ///
     /// # Errors
     /// If the counter is unavailable, or refuses the call.
-    pub async fn get(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
+    pub async fn get(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>> {
         self.flush(node).await?;
         self.get_sent(node, ids).await
     }
 
     /// The same without waiting for the outbox.
-    async fn get_sent(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>, Status> {
+    async fn get_sent(&self, node: &CounterContext, ids: &[Vec<u8>]) -> Result<Vec<Entry>> {
         let mut entries = Vec::new();
         for ids in ids.chunks(MAX_IDS) {
             entries.extend(Box::pin(self.get_current(node, ids)).await?);
@@ -321,7 +317,7 @@ impl Counter {
 
     /// Whether the counter takes copies back, as all do but one of 0.6.0 with schema 1. One that did not at the
     /// last poll is asked again.
-    async fn keeps_history(&self, node: &CounterContext) -> Result<bool, Status> {
+    async fn keeps_history(&self, node: &CounterContext) -> Result<bool> {
         let is_known = self
             .health
             .borrow()
@@ -330,7 +326,7 @@ impl Counter {
         Ok(is_known || self.usage(node).await?.keeps_history)
     }
 
-    async fn usage(&self, node: &CounterContext) -> Result<Usage, Status> {
+    async fn usage(&self, node: &CounterContext) -> Result<Usage> {
         let past_the_end = vec![u8::MAX];
         Ok(self
             .list(node, Of::Disputed(true), past_the_end, 1)
@@ -349,7 +345,7 @@ impl Counter {
         of: Of,
         from: Vec<u8>,
         pages: usize,
-    ) -> Result<CallResponse, Status> {
+    ) -> Result<CallResponse> {
         let mut all = CallResponse {
             next: from,
             ..CallResponse::default()

@@ -9,7 +9,7 @@ use interlock_engine::local::CounterUse;
 use interlock_engine::replica::lacks_counter;
 use interlock_rules::charter::CounterTerms;
 use interlock_wire::{ErrorReason, refusal};
-use tonic::Status;
+use tonic::Result;
 
 use super::progress::ReconcileProgress;
 use super::{Counter, CounterContext, store_failed, unavailable};
@@ -23,7 +23,7 @@ impl CounterContext {
     ///
     /// # Errors
     /// When the charter or its cluster requires one, but this node lacks the settings.
-    pub fn counter(&self) -> Result<Option<&Arc<Counter>>, Status> {
+    pub fn counter(&self) -> Result<Option<&Arc<Counter>>> {
         let started = self.started_counter();
         let is_in_store = || {
             Feature::Counter

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::{Ledger, Result};
 use interlock_engine::local::Mode;
 use interlock_engine::replica::{head_of, record_at};
 use interlock_node_transport::system::threads::until_shutdown;
@@ -246,7 +246,7 @@ struct SearchedFeed {
 
 impl SearchedFeed {
     /// Searches the records that have arrived since, newest first. Blocks.
-    fn continued(self, store: &dyn Ledger, feed: FeedId) -> Result<Self, LedgerError> {
+    fn continued(self, store: &dyn Ledger, feed: FeedId) -> Result<Self> {
         let head = head_of(store, feed)?.map_or(0, |it| it.sequence);
         let mut read = 0;
         for sequence in (self.head + 1..=head).rev() {

@@ -4,7 +4,7 @@
 //! a preferred one. A correction or an undo may take that identifier away again. If no report shares
 //! the loan any more, its state names no borrower, so the node has to say where the entry belongs.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::{LoanIdentifierRow, LoanRow, QueuedLoan};
 use interlock_engine::local::IdentifierTags;
 use interlock_engine::replica::CountedLoan;
@@ -21,7 +21,7 @@ impl OutboxReader<'_> {
         row: &LoanRow,
         item: &QueuedLoan,
         state: &mut Loan,
-    ) -> Result<(), LedgerError> {
+    ) -> Result<()> {
         let is_undone = row.identifiers.is_empty() && !item.undone.is_empty();
         let has_lost_tags = is_undone || !state.former_ids.is_empty();
         let Some(draft) = &mut state.draft else {

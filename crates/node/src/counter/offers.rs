@@ -12,7 +12,7 @@ use interlock_store::Store;
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{CallRequest, CallResponse, Ids};
 use tokio::time::timeout;
-use tonic::Status;
+use tonic::Result;
 
 use super::batching::InstanceClient;
 use super::{CounterContext, is_outage, unavailable};
@@ -37,7 +37,7 @@ pub(super) struct CharterOffer {
 impl CharterOffer {
     /// Makes the offer, or waits for the one that is running. It continues if the caller gives up,
     /// because a long history takes longer than any call may.
-    pub(super) async fn run(self) -> Result<(), Status> {
+    pub(super) async fn run(self) -> Result<()> {
         let Ok(running) = self.client.offering.clone().try_lock_owned() else {
             drop(self.client.offering.lock().await);
             return Ok(());
@@ -53,7 +53,7 @@ impl CharterOffer {
         task.await.map_err(|_| shutting_down())?
     }
 
-    async fn send(&self) -> Result<(), Status> {
+    async fn send(&self) -> Result<()> {
         let charters = self.node.charters.now();
         let mut reader = CharterReader::new(self.first_missing(&charters).await?);
         loop {
@@ -69,7 +69,7 @@ impl CharterOffer {
     }
 
     /// A version number below which the counter lacks nothing, on any branch.
-    async fn first_missing(&self, charters: &Charters) -> Result<u32, Status> {
+    async fn first_missing(&self, charters: &Charters) -> Result<u32> {
         if charters.known().map(|it| it.text.len()).sum::<usize>() < SHORT_HISTORY_BYTES {
             return Ok(2);
         }
@@ -88,7 +88,7 @@ impl CharterOffer {
         Ok(first_missing)
     }
 
-    async fn counter_has(&self, charter: Digest) -> Result<bool, Status> {
+    async fn counter_has(&self, charter: Digest) -> Result<bool> {
         match self.call(charter, Operation::Get(Ids::default())).await {
             Ok(response) => Ok(!response.needs_charters),
             Err(error) if is_outage(&error) => Err(error),
@@ -97,7 +97,7 @@ impl CharterOffer {
         }
     }
 
-    async fn call(&self, charter: Digest, operation: Operation) -> Result<CallResponse, Status> {
+    async fn call(&self, charter: Digest, operation: Operation) -> Result<CallResponse> {
         let request = CallRequest {
             key_check: self.key_check.to_vec(),
             charter: charter.0.to_vec(),

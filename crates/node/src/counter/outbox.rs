@@ -15,7 +15,7 @@ use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
 use interlock_wire::counter::{OutboxPosition, Put, Update};
 use tokio::time::{Instant, sleep, timeout};
-use tonic::Status;
+use tonic::{Result, Status};
 
 use super::applied::ExpectedEntry;
 use super::buffer::{CopyWriter, STORE_TIMEOUT};
@@ -150,7 +150,7 @@ impl Counter {
     ///
     /// # Errors
     /// If the writes do not reach the counter in time.
-    pub async fn flush(&self, node: &CounterContext) -> Result<(), Status> {
+    pub async fn flush(&self, node: &CounterContext) -> Result<()> {
         if !node.uses_counter() {
             return Ok(());
         }
@@ -181,7 +181,7 @@ impl Counter {
         node: &CounterContext,
         number: &str,
         ids: &[Vec<u8>],
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         self.await_item(|| outbox_barrier(&node.store, number, ids))
             .await
     }
@@ -190,7 +190,7 @@ impl Counter {
     ///
     /// # Errors
     /// If the writes do not reach the counter in time.
-    pub async fn await_queued(&self, node: &CounterContext) -> Result<(), Status> {
+    pub async fn await_queued(&self, node: &CounterContext) -> Result<()> {
         let last = OutboxRow::read(&node.store).map_err(store_failed)?.last;
         self.await_item(|| Ok((OutboxRow::read(&node.store)?.sent < last).then_some(last)))
             .await
@@ -201,7 +201,7 @@ impl Counter {
     async fn await_item(
         &self,
         queued: impl Fn() -> Result<Option<u64>, LedgerError> + Send,
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let deadline = Instant::now() + self.config.timeout();
         // The leader knows what it has sent before the store does.
         let is_unsent = |number| !self.sent.borrow().as_ref().is_ok_and(|it| *it >= number);
@@ -225,11 +225,7 @@ impl Counter {
 
     /// Removes the items from before this node's start that the counter has applied. If they are from a
     /// backup, repeating them would undo what the member has done since.
-    async fn skip_delivered(
-        &self,
-        outbox: OutboxRow,
-        copies: CopyWriter<'_>,
-    ) -> Result<(), Status> {
+    async fn skip_delivered(&self, outbox: OutboxRow, copies: CopyWriter<'_>) -> Result<()> {
         // A `Put` without updates returns the position of the last item that the counter has applied.
         let answer = self
             .call(copies.node, Operation::Put(Put::default()))
@@ -257,7 +253,7 @@ impl Counter {
     }
 
     /// Sends the oldest items, and removes them from the outbox. Returns whether there were any.
-    async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool, Status> {
+    async fn send_next(self: &Arc<Self>, copies: CopyWriter<'_>) -> Result<bool> {
         let node = copies.node;
         let (last, batch) = self.clone().next_batch(node.clone()).await?;
         let Some(Batch {
@@ -322,10 +318,7 @@ impl Counter {
         acknowledge.await
     }
 
-    async fn next_batch(
-        self: Arc<Self>,
-        node: CounterContext,
-    ) -> Result<(u64, Option<Batch>), Status> {
+    async fn next_batch(self: Arc<Self>, node: CounterContext) -> Result<(u64, Option<Batch>)> {
         read_for_stream(move || {
             let charters = &node.charters.now();
             let evidence = EvidenceReader {

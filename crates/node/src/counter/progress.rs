@@ -1,7 +1,7 @@
 //! How far a node has come in copying its entries from the counter, or in sending them again.
 
 use interlock_engine::ledger::rows::{CopyKey, OutboxRow};
-use interlock_engine::ledger::{Ledger, LedgerError};
+use interlock_engine::ledger::{Ledger, Result};
 use interlock_wire::counter::{Copies, Entry, Synced};
 
 use super::copies::CopyDraft;
@@ -58,7 +58,7 @@ pub(super) struct ReconcileProgress {
 }
 
 impl ReconcileProgress {
-    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self, LedgerError> {
+    pub(super) fn read(ledger: &dyn Ledger) -> Result<Self> {
         Ok(CopyDraft::new(ledger)
             .get::<Self>(CopyKey::Progress.prefix())?
             .unwrap_or_default())

@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use interlock_engine::ledger::rows::{
     CopyKey, LoanRow, OutboxItem, OutboxRow, QueuedItem, QueuedWrite,
 };
-use interlock_engine::ledger::{LOANS, Ledger, LedgerError, row};
+use interlock_engine::ledger::{LOANS, Ledger, Result, row};
 use interlock_engine::replica::unreadable_writes;
 use interlock_record::{ActivityKind, Span, Time};
 use interlock_wire::counter::call_request::Operation;
@@ -457,7 +457,7 @@ impl CopyWriter<'_> {
 }
 
 /// When each loan's last correction in the outbox was queued, by the loan's key.
-fn unsent_corrections(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, i64>, LedgerError> {
+fn unsent_corrections(ledger: &dyn Ledger) -> Result<BTreeMap<Vec<u8>, i64>> {
     let outbox = OutboxRow::read(ledger)?;
     let mut corrections = BTreeMap::new();
     for number in outbox.sent + 1..=outbox.last {

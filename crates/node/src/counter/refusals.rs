@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::replica::LoanOutcome;
 use interlock_wire::counter::Loan;
 
@@ -42,7 +42,7 @@ impl Counter {
         &self,
         node: &CounterContext,
         loans: &[(usize, NamedLoan, Loan)],
-    ) -> Result<BTreeSet<usize>, LedgerError> {
+    ) -> Result<BTreeSet<usize>> {
         let ids: Vec<_> = loans
             .iter()
             .map(|(_, loan, _)| self.ids_of(node, loan))

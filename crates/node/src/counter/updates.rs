@@ -9,7 +9,7 @@ use interlock_engine::ledger::rows::{
     FeedActivityRef, ImportRow, LoanRow, OutboxItem, OutboxRow, PackedLoanRow, QueuedItem,
     QueuedLoan, QueuedUpdate, QueuedWrite, loss_awaiting_replay,
 };
-use interlock_engine::ledger::{Column, Ledger, LedgerError, row};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Result, row};
 use interlock_engine::replica::{CountedLoan, EvidenceReader, deferred_updates, outbox_barrier};
 use interlock_record::{ActivityKind, SubjectTag, Time};
 use interlock_rules::evidence::is_mistake;
@@ -47,7 +47,7 @@ pub(super) struct OutboxReader<'a> {
 
 impl OutboxReader<'_> {
     /// The number of the last item in the next batch, and that batch unless the outbox is empty.
-    pub(super) fn next_batch(&self) -> Result<(u64, Option<Batch>), LedgerError> {
+    pub(super) fn next_batch(&self) -> Result<(u64, Option<Batch>)> {
         let ledger = self.evidence.ledger;
         let outbox = OutboxRow::read(ledger)?;
         let mut last = outbox.sent;
@@ -96,7 +96,7 @@ impl OutboxReader<'_> {
         number: u64,
         item: &QueuedItem,
         expected: &mut Vec<ExpectedEntry>,
-    ) -> Result<Vec<Update>, LedgerError> {
+    ) -> Result<Vec<Update>> {
         let ledger = self.evidence.ledger;
         Ok(match &item.write {
             QueuedWrite::Update(queued) => {
@@ -127,12 +127,7 @@ impl OutboxReader<'_> {
 
     /// Whether the loan must get an entry although a call has closed it. After this node has lost commits,
     /// that close is deferred, and may follow the item with this number while the counter has no entry to close.
-    fn close_needs_entry(
-        &self,
-        number: u64,
-        row: &LoanRow,
-        state: &Loan,
-    ) -> Result<bool, LedgerError> {
+    fn close_needs_entry(&self, number: u64, row: &LoanRow, state: &Loan) -> Result<bool> {
         let ledger = self.evidence.ledger;
         let Some(Draft { ids, subject, .. }) = &state.draft else {
             return Ok(false);
@@ -191,7 +186,7 @@ impl OutboxReader<'_> {
 
     /// For an activity that has moved from the feeds to the counter: the updates that give its entry the
     /// dispute and the end that it has in the feeds.
-    fn follow(&self, named: &FeedActivityRef, queued_at: i64) -> Result<Vec<Update>, LedgerError> {
+    fn follow(&self, named: &FeedActivityRef, queued_at: i64) -> Result<Vec<Update>> {
         let Some(state) = self.evidence.feed_activity(named)? else {
             return Ok(Vec::new());
         };
@@ -265,7 +260,7 @@ pub(super) fn update_to_send(
     queued: &QueuedUpdate,
     queued_at: i64,
     ledger: &dyn Ledger,
-) -> Result<Option<Update>, LedgerError> {
+) -> Result<Option<Update>> {
     let mut update = decode_update(queued)?;
     if let Some(undone) = queued.import
         && let Some(Action::Record(draft)) = &mut update.action
@@ -291,7 +286,7 @@ pub(super) fn update_to_send(
 ///
 /// # Errors
 /// If the update is malformed or invalid.
-pub fn decode_update(queued: &QueuedUpdate) -> Result<Update, LedgerError> {
+pub fn decode_update(queued: &QueuedUpdate) -> Result<Update> {
     let corrupt = |what| LedgerError::Corrupt {
         column: Column::Meta.name(),
         what,

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
@@ -40,7 +40,7 @@ pub enum PassphraseSource {
 impl TryFrom<PassphraseConfig> for PassphraseSource {
     type Error = anyhow::Error;
 
-    fn try_from(config: PassphraseConfig) -> anyhow::Result<Self> {
+    fn try_from(config: PassphraseConfig) -> Result<Self> {
         match (config.file, config.env) {
             (Some(file), None) => Ok(Self::File(file)),
             (None, Some(name)) => Ok(Self::Environment(name)),
@@ -55,7 +55,7 @@ impl PassphraseSource {
     ///
     /// # Errors
     /// When there is none, or it is too long.
-    pub fn get(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
+    pub fn get(&self, access: SecretAccess) -> Result<Passphrase> {
         match self {
             Self::File(path) => {
                 let what = || format!("cannot read the passphrase {}", path.display());
@@ -94,7 +94,7 @@ impl PassphraseSource {
     ///
     /// # Errors
     /// As [`Self::get`], and when it is too short or the two differ.
-    pub fn get_new(&self, access: SecretAccess) -> anyhow::Result<Passphrase> {
+    pub fn get_new(&self, access: SecretAccess) -> Result<Passphrase> {
         let passphrase = self.get(access)?;
         ensure!(
             passphrase.chars().count() >= MIN_PASSPHRASE_CHARS,
@@ -115,7 +115,7 @@ fn ask(prompt: &str) -> std::io::Result<Passphrase> {
     rpassword::prompt_password(prompt).map(Zeroizing::new)
 }
 
-fn check(text: &str) -> anyhow::Result<Passphrase> {
+fn check(text: &str) -> Result<Passphrase> {
     ensure!(!text.is_empty(), "the passphrase is empty");
     ensure!(
         text.len() <= MAX_PASSPHRASE_BYTES,

@@ -11,7 +11,7 @@ use interlock_wire::peer::charter_offers_server::CharterOffers;
 use interlock_wire::peer::{OfferChartersRequest, OfferChartersResponse};
 use prost::Message as _;
 use tokio::time::timeout;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Request, Response, Result, Status, Streaming};
 
 use super::PeerContext;
 use super::budget::Cost;
@@ -59,7 +59,7 @@ impl CharterOffers for PeerService {
     async fn offer_charters(
         &self,
         request: Request<Streaming<OfferChartersRequest>>,
-    ) -> Result<Response<OfferChartersResponse>, Status> {
+    ) -> Result<Response<OfferChartersResponse>> {
         let (FeedId { member, .. }, _permit) = self.admit_pull(&request)?;
         let admission = &self.context.links.admission;
         let mut offers = request.into_inner();
@@ -78,7 +78,7 @@ impl CharterOffers for PeerService {
 
 impl PeerService {
     /// Checks a version before the writer gets it, which has other things to do.
-    async fn take_offer(&self, from: MemberId, offer: OfferChartersRequest) -> Result<(), Status> {
+    async fn take_offer(&self, from: MemberId, offer: OfferChartersRequest) -> Result<()> {
         let charter = offer.charter.unwrap_or_default();
         let charter = SignedCharter::try_from(charter)
             .map_err(|error| self.refuse(from, "BAD_FRAME", error))?;

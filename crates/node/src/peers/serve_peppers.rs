@@ -3,7 +3,7 @@
 
 use interlock_wire::peer::peppers_server::Peppers;
 use interlock_wire::peer::{EpochPepper, FetchPeppersRequest, FetchPeppersResponse};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Result};
 
 use super::service::PeerService;
 
@@ -12,7 +12,7 @@ impl Peppers for PeerService {
     async fn fetch_peppers(
         &self,
         request: Request<FetchPeppersRequest>,
-    ) -> Result<Response<FetchPeppersResponse>, Status> {
+    ) -> Result<Response<FetchPeppersResponse>> {
         let (feed, _permit) = self.admit_pull(&request)?;
         let member = feed.member;
         self.check_consortium(member, &request.into_inner().consortium)?;

@@ -13,7 +13,7 @@ use prost::Message;
 use tokio::sync::mpsc;
 use tokio_stream::Stream;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::Status;
+use tonic::{Result, Status};
 
 use super::admission::Permit;
 use super::timeouts::TransferTimeout;
@@ -23,14 +23,14 @@ const MAX_WAITING_CHUNKS: usize = 1;
 
 /// A response as it is sent to a peer.
 pub(super) struct ChunkStream<T> {
-    chunks: ReceiverStream<Result<T, Status>>,
+    chunks: ReceiverStream<Result<T>>,
     /// The call counts as open until the peer has received the last chunk or its connection ends,
     /// because chunks are in memory until then.
     _permit: Permit,
 }
 
 impl<T> Stream for ChunkStream<T> {
-    type Item = Result<T, Status>;
+    type Item = Result<T>;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         Pin::new(&mut self.chunks).poll_next(cx)
@@ -58,7 +58,7 @@ pub(super) fn stream_chunks<T: Message + 'static>(
 
 async fn send_chunks<T: Message + 'static>(
     mut next_chunk: impl FnMut() -> anyhow::Result<Option<T>> + Send + 'static,
-    sender: &mpsc::Sender<Result<T, Status>>,
+    sender: &mpsc::Sender<Result<T>>,
 ) -> anyhow::Result<()> {
     let mut transfer = TransferTimeout::default();
     loop {

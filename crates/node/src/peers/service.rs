@@ -19,7 +19,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tokio_stream::{Stream, StreamExt as _};
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
-use tonic::{Code, Request, Response, Status, Streaming};
+use tonic::{Code, Request, Response, Result, Status, Streaming};
 
 use super::admission::{Permit, Rejected};
 use super::budget::refusal_cost;
@@ -59,7 +59,7 @@ impl PeerService {
     }
 }
 
-type ReplyStream<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
+type ReplyStream<T> = Pin<Box<dyn Stream<Item = Result<T>> + Send>>;
 
 #[tonic::async_trait]
 impl Gossip for PeerService {
@@ -68,7 +68,7 @@ impl Gossip for PeerService {
     async fn exchange(
         &self,
         request: Request<Streaming<peer::PushFrame>>,
-    ) -> Result<Response<Self::ExchangeStream>, Status> {
+    ) -> Result<Response<Self::ExchangeStream>> {
         let identity = self.authorize(&request)?;
         let member = identity.member();
         let admission = &self.context.links.admission;
@@ -143,7 +143,7 @@ impl Gossip for PeerService {
     async fn pull(
         &self,
         request: Request<peer::PullRequest>,
-    ) -> Result<Response<Self::PullStream>, Status> {
+    ) -> Result<Response<Self::PullStream>> {
         let (FeedId { member, .. }, permit) = self.admit_pull(&request)?;
         let request = request.into_inner();
         self.check_consortium(member, &request.consortium)?;
@@ -165,7 +165,7 @@ impl Gossip for PeerService {
     async fn fetch_charters(
         &self,
         request: Request<peer::FetchChartersRequest>,
-    ) -> Result<Response<Self::FetchChartersStream>, Status> {
+    ) -> Result<Response<Self::FetchChartersStream>> {
         if let Some(charters) = self.charters_for_retired(&request)? {
             return Ok(Response::new(Box::pin(charters)));
         }
@@ -181,7 +181,7 @@ impl Gossip for PeerService {
 
 impl PeerService {
     /// The caller, unless its feed is retired. The handshake does not check that.
-    fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity, Status> {
+    fn authorize<T>(&self, request: &Request<T>) -> Result<PeerIdentity> {
         let identity = *request.extensions().get::<PeerIdentity>().ok_or_else(|| {
             peer_refusal(
                 Code::Unauthenticated,
@@ -196,13 +196,13 @@ impl PeerService {
     }
 
     /// The caller's feed, and its permit for any call other than a stream.
-    pub(super) fn admit_pull<T>(&self, request: &Request<T>) -> Result<(FeedId, Permit), Status> {
+    pub(super) fn admit_pull<T>(&self, request: &Request<T>) -> Result<(FeedId, Permit)> {
         let feed = self.authorize(request)?.feed();
         let permit = self.context.links.admission.admit_pull(feed.member);
         Ok((feed, permit.map_err(|error| self.rejected(error))?))
     }
 
-    pub(super) fn check_consortium(&self, member: MemberId, named: &[u8]) -> Result<(), Status> {
+    pub(super) fn check_consortium(&self, member: MemberId, named: &[u8]) -> Result<()> {
         let expected = self.context.consortium;
         if named != expected.0 {
             let detail = format!("expected consortium {expected}");
@@ -211,7 +211,7 @@ impl PeerService {
         Ok(())
     }
 
-    fn check_hello(&self, member: MemberId, hello: &peer::Hello) -> Result<(), Status> {
+    fn check_hello(&self, member: MemberId, hello: &peer::Hello) -> Result<()> {
         self.check_consortium(member, &hello.consortium)?;
         if hello.protocol != PROTOCOL {
             let detail = format!("expected protocol {PROTOCOL}");

@@ -13,7 +13,7 @@ use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
-use tonic::Status;
+use tonic::Result;
 
 /// From this use of the disk on, in percent, the node warns.
 pub const WARN_FROM_PERCENT: u64 = 90;
@@ -148,7 +148,7 @@ impl DiskWatch {
     ///
     /// # Errors
     /// If the disk is full.
-    pub fn check(&self) -> Result<(), Status> {
+    pub fn check(&self) -> Result<()> {
         let DiskSpace { free, total, state } = self.now();
         if state != DiskState::Full {
             return Ok(());

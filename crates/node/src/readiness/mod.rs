@@ -22,7 +22,7 @@ use interlock_wire::Diagnose as _;
 use interlock_wire::v1::{self, DegradedReason};
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::watch;
-use tonic::Status;
+use tonic::Result;
 
 use self::cluster::{ClusterNode, Health};
 pub use self::signing::SigningProblem;
@@ -276,7 +276,7 @@ fn suspects_old_charter(fresh: &Freshness, links: &Links) -> bool {
 ///
 /// # Errors
 /// `NOT_SIGNING`, if the charter file seems to be outdated.
-pub fn check_charter(writer: &WriterHandle, links: &Links) -> Result<(), Status> {
+pub fn check_charter(writer: &WriterHandle, links: &Links) -> Result<()> {
     if !suspects_old_charter(&writer.freshness(), links) {
         return Ok(());
     }

@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
-use interlock_engine::ledger::{Column, Ledger, LedgerError, Row, RowChange};
+use interlock_engine::ledger::{Column, Ledger, LedgerError, Result, Row, RowChange};
 use interlock_engine::proof::{Recomputed, Scratch, recompute};
 use interlock_node_transport::system::clock::{now, random};
 use interlock_record::{ConsortiumId, Time};
@@ -108,17 +108,11 @@ impl GuardedScratch<'_> {
 }
 
 impl Ledger for GuardedScratch<'_> {
-    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn get(&self, column: Column, key: &[u8]) -> Result<Option<Vec<u8>>> {
         self.ledger.get(column, key)
     }
 
-    fn range(
-        &self,
-        column: Column,
-        from: &[u8],
-        to: &[u8],
-        most: usize,
-    ) -> Result<Vec<Row>, LedgerError> {
+    fn range(&self, column: Column, from: &[u8], to: &[u8], most: usize) -> Result<Vec<Row>> {
         // The comparison at the end only reads.
         self.check_cancelled()?;
         self.ledger.range(column, from, to, most)
@@ -126,7 +120,7 @@ impl Ledger for GuardedScratch<'_> {
 }
 
 impl Scratch for GuardedScratch<'_> {
-    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<(), LedgerError> {
+    fn write(&mut self, rows: &mut dyn Iterator<Item = RowChange<'_>>) -> Result<()> {
         self.check_cancelled()?;
         self.check_space()?;
         Ok(self

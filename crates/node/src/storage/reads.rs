@@ -2,7 +2,7 @@
 
 use std::any::Any;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::{LedgerError, Result};
 use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -18,16 +18,14 @@ pub static STREAMS: Semaphore = Semaphore::const_new(4);
 
 /// A read of the store with its types hidden. Tokio's task code is compiled once for each type of closure
 /// and result, and there are about 150 different reads.
-pub struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue, LedgerError> + Send>);
+pub struct BoxedRead(Box<dyn FnOnce() -> Result<BoxedValue> + Send>);
 
 /// The result of a [`BoxedRead`].
 pub struct BoxedValue(Box<dyn Any + Send>);
 
 impl BoxedRead {
     /// Erases the types of a read.
-    pub fn new<T: Send + 'static>(
-        work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
-    ) -> Self {
+    pub fn new<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Self {
         Self(Box::new(move || Ok(BoxedValue(Box::new(work()?)))))
     }
 
@@ -35,7 +33,7 @@ impl BoxedRead {
     ///
     /// # Errors
     /// If the read fails.
-    pub fn run(self) -> Result<BoxedValue, LedgerError> {
+    pub fn run(self) -> Result<BoxedValue> {
         (self.0)()
     }
 }
@@ -53,7 +51,7 @@ impl BoxedValue {
 /// # Errors
 /// If the read fails, or the node is shutting down.
 pub async fn read_for_stream<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+    work: impl FnOnce() -> Result<T> + Send + 'static,
 ) -> Result<T, Status> {
     let value = read_boxed_for_stream(BoxedRead::new(work)).await?;
     Ok(value.unbox())
@@ -78,7 +76,7 @@ pub async fn turn(readers: &'static Semaphore) -> SemaphorePermit<'static> {
 /// If the read fails, or the node is shutting down.
 pub async fn read_store_in<T: Send + 'static>(
     turn: SemaphorePermit<'static>,
-    work: impl FnOnce() -> Result<T, LedgerError> + Send + 'static,
+    work: impl FnOnce() -> Result<T> + Send + 'static,
 ) -> Result<T, Status> {
     let read = move || {
         let _turn = turn;

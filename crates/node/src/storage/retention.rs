@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use anyhow::Result;
 use interlock_engine::replica::{Input, RetentionRound, SaltedDraft};
 use interlock_node_transport::system::clock::{Clock, random};
 use interlock_node_transport::system::threads::run_blocking;
@@ -57,7 +58,7 @@ impl Retention {
         }
     }
 
-    async fn once(&self) -> anyhow::Result<RetentionRound> {
+    async fn once(&self) -> Result<RetentionRound> {
         let now = self.writer.report().await?.horizon;
         let charters = self.charters.now();
         let mut round = RetentionRound::begin(&self.store, &charters, self.feed, now)?;
@@ -84,16 +85,13 @@ impl Retention {
         Ok(round)
     }
 
-    async fn erase(&self, over: Vec<StatementId>) -> anyhow::Result<()> {
-        let erase = |statement| -> anyhow::Result<SaltedDraft> {
+    async fn erase(&self, over: Vec<StatementId>) -> Result<()> {
+        let erase = |statement| -> Result<SaltedDraft> {
             let ground = EraseGround::Retention;
             let statement = Statement::Erase(Erase { statement, ground });
             Ok(SaltedDraft::new(random()?, statement))
         };
-        let drafts = over
-            .into_iter()
-            .map(erase)
-            .collect::<anyhow::Result<Vec<_>>>()?;
+        let drafts = over.into_iter().map(erase).collect::<Result<Vec<_>>>()?;
         let statements = drafts.len();
         self.writer.write_own(drafts.into()).await?.result?;
         tracing::info!(

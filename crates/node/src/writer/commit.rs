@@ -7,6 +7,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use anyhow::Result;
 use interlock_engine::ledger::{Changes, Layers, Ledger};
 use interlock_node_transport::system::threads;
 use interlock_store::{Store, StoreError};
@@ -41,7 +42,7 @@ pub trait Disk<T>: Send + 'static {
         changes: &Changes,
         signed: Option<SignedHead>,
         after: &T,
-    ) -> impl Future<Output = anyhow::Result<()>> + Send;
+    ) -> impl Future<Output = Result<()>> + Send;
 
     /// How many steps may be uncommitted when the next one is taken: at most [`MAX_UNCOMMITTED`].
     fn max_uncommitted(&self) -> usize {
@@ -87,12 +88,7 @@ impl StoreDisk {
 }
 
 impl<T: Sync> Disk<T> for StoreDisk {
-    async fn commit(
-        &mut self,
-        changes: &Changes,
-        signed: Option<SignedHead>,
-        _: &T,
-    ) -> anyhow::Result<()> {
+    async fn commit(&mut self, changes: &Changes, signed: Option<SignedHead>, _: &T) -> Result<()> {
         self.progress.note();
         if !changes.is_empty() {
             let begun = Instant::now();
@@ -127,7 +123,7 @@ struct Uncommitted<T> {
 }
 
 /// The result of the thread that commits: `Ok` once every step is on disk.
-pub type CommitThreadResult = oneshot::Receiver<anyhow::Result<()>>;
+pub type CommitThreadResult = oneshot::Receiver<Result<()>>;
 
 /// The writer's end: hands steps to the thread that commits.
 pub struct CommitPipeline<L, T> {
@@ -169,7 +165,7 @@ async fn commit_steps<T>(
     mut steps: mpsc::Receiver<Uncommitted<T>>,
     on_disk: mpsc::Sender<()>,
     mut after_commit: impl FnMut(T),
-) -> anyhow::Result<()> {
+) -> Result<()> {
     while let Some(Uncommitted {
         changes,
         signed,

@@ -23,7 +23,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_engine::ledger::{Column, timer_due};
 use interlock_engine::mailbox::DraftResult;
 use interlock_engine::replica::{Effect, Input, Replica, SaltedDraft, Seed, Step, WriteResponse};
@@ -138,7 +138,7 @@ pub fn spawn(
     disk: impl Disk<AfterCommit>,
     queue: WriterQueue,
     parts: WriterParts,
-) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
+) -> std::io::Result<oneshot::Receiver<Result<()>>> {
     replica.set_seed(Seed::new(random()?));
     let WriterParts {
         peers,
@@ -223,7 +223,7 @@ struct Writer {
 }
 
 impl Writer {
-    async fn run(mut self) -> anyhow::Result<()> {
+    async fn run(mut self) -> Result<()> {
         let mut fill = Fill::Partial;
         loop {
             self.pipeline.ready().await?;
@@ -329,7 +329,7 @@ impl Writer {
     }
 
     /// Lets the replica take a step, and hands the result to the thread that commits.
-    async fn step(&mut self, batch: Batch) -> anyhow::Result<()> {
+    async fn step(&mut self, batch: Batch) -> Result<()> {
         let Batch {
             mut inputs,
             committed,
@@ -476,7 +476,7 @@ impl Writer {
     }
 
     /// Publishes which heads this node has seen, when that is due.
-    fn seen_heads(&mut self, clock: Time) -> anyhow::Result<Option<Input>> {
+    fn seen_heads(&mut self, clock: Time) -> Result<Option<Input>> {
         let seen = self.replica.seen_due(clock, self.seen_every);
         if seen.is_empty() {
             return Ok(None);
@@ -484,7 +484,7 @@ impl Writer {
         let statements = seen
             .into_iter()
             .map(|statement| Ok(SaltedDraft::new(random()?, statement)))
-            .collect::<anyhow::Result<Vec<_>>>()?;
+            .collect::<Result<Vec<_>>>()?;
         // Ticket 0 has no caller.
         Ok(Some(Input::publish(0, statements, None)))
     }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_admin::charter::FirstCharter;
 use interlock_client::{Client, Options};
 use interlock_node::{Config, LoadedConfig};
@@ -51,7 +51,7 @@ pub(super) struct Members {
 
 impl Consortium {
     /// Founds it, with a counter that starts at `start`. `terms` are appended to each `--member` of `charter init`.
-    pub(super) fn found(terms: &PerLender, start: Time) -> anyhow::Result<Self> {
+    pub(super) fn found(terms: &PerLender, start: Time) -> Result<Self> {
         let directory = tempfile::Builder::new().prefix("interlock-demo-").tempdir();
         let directory = directory.context("cannot make a directory for the demo")?;
         let members: Vec<_> = LENDERS.into_iter().zip(terms.clone()).collect();
@@ -64,7 +64,7 @@ impl Consortium {
     }
 
     /// Writes a file into each lender's directory, for its settings to name.
-    pub(super) fn write_for_each(&self, name: &str, text: &str) -> anyhow::Result<()> {
+    pub(super) fn write_for_each(&self, name: &str, text: &str) -> Result<()> {
         for lender in LENDERS {
             let path = self.directory.path().join(lender).join(name);
             fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
@@ -73,7 +73,7 @@ impl Consortium {
     }
 
     /// Starts a counter in memory, which keeps its entries while the nodes restart.
-    pub(super) async fn start_counter(&self, clock: Clock) -> anyhow::Result<LocalCounter> {
+    pub(super) async fn start_counter(&self, clock: Clock) -> Result<LocalCounter> {
         LocalCounter::start(self.directory.path(), clock).await
     }
 
@@ -83,8 +83,8 @@ impl Consortium {
         &self,
         settings: &str,
         stop: impl Future<Output = ()>,
-        work: impl AsyncFnOnce(&Members) -> anyhow::Result<T>,
-    ) -> anyhow::Result<Option<T>> {
+        work: impl AsyncFnOnce(&Members) -> Result<T>,
+    ) -> Result<Option<T>> {
         let materials = LENDERS
             .into_iter()
             .map(|member| anyhow::Ok((member, self.materials(member, settings)?)));
@@ -99,14 +99,14 @@ impl Consortium {
         ended
     }
 
-    fn materials(&self, member: &str, settings: &str) -> anyhow::Result<LoadedConfig> {
+    fn materials(&self, member: &str, settings: &str) -> Result<LoadedConfig> {
         let directory = self.directory.path();
         configure(directory, member, Country::CHINA, TIME_ZONE, settings)?;
         Config::load_file(&directory.join(member).join("node.toml"))?.materials()
     }
 
     /// Waits until all nodes are connected and sign.
-    async fn connect(&self) -> anyhow::Result<Members> {
+    async fn connect(&self) -> Result<Members> {
         let mut members = Members {
             directory: self.directory.path().into(),
             clients: Vec::new(),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_admin::clock::now;
 use interlock_client::{Client, identifier};
 use interlock_i18n::{Language, Message, msg};
@@ -31,9 +31,9 @@ pub(super) async fn tell(
     members: &Members,
     language: Language,
     print: &mut Print<'_>,
-) -> anyhow::Result<()> {
+) -> Result<()> {
     print(&format!("\n{}\n", msg!(demo_stacking).text(language)))?;
-    let mut print = |event: Message, measure: Measure, scope: Message| -> anyhow::Result<()> {
+    let mut print = |event: Message, measure: Measure, scope: Message| -> Result<()> {
         let event = event_column(&event, language);
         let measure = measure_column(measure, language);
         Ok(print(&format!(
@@ -75,7 +75,7 @@ fn customer() -> v1::Subject {
     identifier(IdType::IdNumber, CUSTOMER)
 }
 
-async fn report(lender: &Client, granted_at: Time, status: LoanStatus) -> anyhow::Result<()> {
+async fn report(lender: &Client, granted_at: Time, status: LoanStatus) -> Result<()> {
     let request = drafts::loans(vec![drafts::loan(LOAN, customer(), status, granted_at)]);
     for outcome in lender.call(&request).await?.outcomes {
         ensure!(
@@ -88,7 +88,7 @@ async fn report(lender: &Client, granted_at: Time, status: LoanStatus) -> anyhow
 }
 
 /// Fails unless each of these lenders, who have one running loan each, gets `measure`.
-async fn all_answer(lenders: &[Client], measure: Measure) -> anyhow::Result<()> {
+async fn all_answer(lenders: &[Client], measure: Measure) -> Result<()> {
     let loans = u32::try_from(lenders.len())?;
     for (name, lender) in LENDERS.iter().zip(lenders) {
         let answer = timeout(DELIVERY_LIMIT, check_once_counted(lender, loans)).await;
@@ -102,10 +102,7 @@ async fn all_answer(lenders: &[Client], measure: Measure) -> anyhow::Result<()> 
 }
 
 /// Repeats a drawdown check until it counts `loans`, because nodes send reports in the background.
-async fn check_once_counted(
-    lender: &Client,
-    loans: u32,
-) -> anyhow::Result<v1::CheckApplicationResponse> {
+async fn check_once_counted(lender: &Client, loans: u32) -> Result<v1::CheckApplicationResponse> {
     let request = v1::CheckDrawdownRequest {
         applicant: Some(v1::Applicant {
             identifiers: vec![customer()],

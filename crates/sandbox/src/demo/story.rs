@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, Result, bail};
 use interlock_client::identifier;
 use interlock_client::view::time;
 use interlock_i18n::{Language, Message, msg};
@@ -49,7 +49,7 @@ impl<'a> Story<'a> {
         members: &'a Members,
         language: Language,
         print: &'a mut Print<'a>,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         let mut watches = Vec::new();
         for client in &members.clients {
             let request = v1::WatchDecisionsRequest {
@@ -71,7 +71,7 @@ impl<'a> Story<'a> {
         })
     }
 
-    pub(super) async fn tell(&mut self) -> anyhow::Result<()> {
+    pub(super) async fn tell(&mut self) -> Result<()> {
         self.line(&format!(
             "{}\n",
             msg!(demo_introduction).text(self.language)
@@ -133,7 +133,7 @@ impl<'a> Story<'a> {
         reason: v1::Reason,
         severity: v1::Severity,
         confidence: u32,
-    ) -> anyhow::Result<(Vec<u8>, Time)> {
+    ) -> Result<(Vec<u8>, Time)> {
         let flag = v1::FlagDraft {
             confidence,
             ..drafts::flag(person(), reason, severity, REFERENCE)
@@ -156,11 +156,7 @@ impl<'a> Story<'a> {
     }
 
     /// Waits until every node has written this down; returns when each did.
-    async fn all_decide(
-        &mut self,
-        change: DecisionChange,
-        to: Measure,
-    ) -> anyhow::Result<Vec<Time>> {
+    async fn all_decide(&mut self, change: DecisionChange, to: Measure) -> Result<Vec<Time>> {
         let mut times = Vec::new();
         for (lender, watch) in LENDERS.iter().zip(&mut self.watches) {
             let decided = async {
@@ -182,7 +178,7 @@ impl<'a> Story<'a> {
     }
 
     /// Says why the borrower is locked, as lender-5 would read it.
-    async fn reasons(&mut self) -> anyhow::Result<()> {
+    async fn reasons(&mut self) -> Result<()> {
         let client = &self.members.clients[4];
         let account = client.explain(person(), None).await?;
         let points = |reason: Reason| {
@@ -201,7 +197,7 @@ impl<'a> Story<'a> {
         event: &Message,
         measure: Measure,
         timing: &Message,
-    ) -> anyhow::Result<()> {
+    ) -> Result<()> {
         let step = msg!(
             demo_step,
             seconds = format!("{:>4.1}", at.as_secs_f64()),
@@ -212,7 +208,7 @@ impl<'a> Story<'a> {
         self.line(&step.text(self.language))
     }
 
-    fn line(&mut self, text: &str) -> anyhow::Result<()> {
+    fn line(&mut self, text: &str) -> Result<()> {
         Ok((self.print)(text)?)
     }
 }

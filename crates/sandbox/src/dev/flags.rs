@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use anyhow::Result;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Error, identifier, random_key};
 use interlock_wire::v1::{self, WithdrawCause};
@@ -28,7 +29,7 @@ impl Lenders {
     ///
     /// # Errors
     /// When a node does not take them in time.
-    pub(super) async fn raise_flags(&self) -> anyhow::Result<Vec<Vec<u8>>> {
+    pub(super) async fn raise_flags(&self) -> Result<Vec<Vec<u8>>> {
         let raise = async |lender: usize| {
             let flags = self.identifiers.iter().flat_map(|row| match row.cause {
                 Cause::Flags(_, flags) | Cause::Alternating(_, flags) => {
@@ -54,7 +55,7 @@ impl Lenders {
         lender: usize,
         flags: Vec<v1::FlagDraft>,
         idempotency_key: String,
-    ) -> anyhow::Result<Vec<Vec<u8>>> {
+    ) -> Result<Vec<Vec<u8>>> {
         let request = v1::RaiseFlagsRequest {
             flags,
             idempotency_key,
@@ -64,7 +65,7 @@ impl Lenders {
     }
 
     /// Raises the flags that come and go, whose ids it gives.
-    async fn raise_alternating(&self) -> anyhow::Result<Vec<Vec<u8>>> {
+    async fn raise_alternating(&self) -> Result<Vec<Vec<u8>>> {
         let rows = self
             .identifiers
             .iter()
@@ -88,7 +89,7 @@ impl Lenders {
         }
     }
 
-    async fn withdraw(&self, statements: &[Vec<u8>]) -> anyhow::Result<()> {
+    async fn withdraw(&self, statements: &[Vec<u8>]) -> Result<()> {
         let client = &self.nodes[ALTERNATING.lender];
         for statement in statements {
             let request = v1::WithdrawRequest {
@@ -113,7 +114,7 @@ impl Lenders {
         }
     }
 
-    async fn accept_all_held(&self, lender: usize) -> anyhow::Result<()> {
+    async fn accept_all_held(&self, lender: usize) -> Result<()> {
         let client = &self.nodes[lender];
         let request = v1::ListHeldRequest {
             member: OWN_MEMBER.to_owned(),
@@ -149,7 +150,7 @@ fn is_key_reused(error: &anyhow::Error) -> bool {
 }
 
 /// What was done; logs why not.
-pub(super) fn warn<T>(what: &str, done: anyhow::Result<T>) -> Option<T> {
+pub(super) fn warn<T>(what: &str, done: Result<T>) -> Option<T> {
     done.map_err(|error| tracing::warn!(error = format!("{error:#}"), "{what}"))
         .ok()
 }

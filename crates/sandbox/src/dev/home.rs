@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::charter::FirstCharter;
 use interlock_admin::clock::now;
 use interlock_admin::exit::{Exit, Failure};
@@ -63,7 +63,7 @@ impl Home {
         directory: Option<PathBuf>,
         listen: Option<SocketAddr>,
         country: Option<Country>,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         if let Some(listen) = listen.filter(|listen| !listen.ip().is_loopback()) {
             let message = format!(
                 "--listen: expected a loopback address such as {DEFAULT_LISTEN}, got {listen}: the sandbox does not encrypt"
@@ -135,7 +135,7 @@ impl Home {
     ///
     /// # Errors
     /// When the counter does not start, or a configuration cannot be written.
-    pub(super) async fn start_counter(&self) -> anyhow::Result<LocalCounter> {
+    pub(super) async fn start_counter(&self) -> Result<LocalCounter> {
         let counter = LocalCounter::start(&self.directory, Clock::system()).await?;
         let settings: DocumentMut = counter.settings.parse()?;
         for member in LENDERS.into_iter().chain([OWN_MEMBER]) {
@@ -187,7 +187,7 @@ impl Home {
     }
 
     /// Adds the country and the time zone where 0.6.0 or earlier left them out.
-    fn add_required_keys(&self) -> anyhow::Result<()> {
+    fn add_required_keys(&self) -> Result<()> {
         for member in self.lenders().chain([OWN_MEMBER]) {
             let path = self.config(member);
             let mut config: DocumentMut = read_toml(&path)?.parse()?;
@@ -200,7 +200,7 @@ impl Home {
     }
 
     /// Makes keys, pepper, charter and configurations. That of the developer's node is the last file.
-    fn found(&self) -> anyhow::Result<()> {
+    fn found(&self) -> Result<()> {
         let terms =
             format!(",name=Sandbox Lender,borrower_contact=service@lender.example,quota={QUOTA}");
         let mut members = LENDERS
@@ -253,7 +253,7 @@ fn zone_name(zone: &TimeZone) -> String {
 ///
 /// On Linux, a socket that never listens reserves it until this process exits. The node can still
 /// listen there, but the port is not assigned to another program while the sandbox starts.
-fn available(listen: SocketAddr) -> anyhow::Result<SocketAddr> {
+fn available(listen: SocketAddr) -> Result<SocketAddr> {
     let socket = if listen.is_ipv4() {
         TcpSocket::new_v4()
     } else {
@@ -289,7 +289,7 @@ fn placeholders(country: Country) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-fn read_toml(path: &Path) -> anyhow::Result<String> {
+fn read_toml(path: &Path) -> Result<String> {
     within_toml_limits(path, interlock_files::read_to_string(path)?)
 }
 
@@ -299,7 +299,7 @@ mod tests {
 
     #[test]
     #[cfg(target_os = "linux")]
-    fn the_chosen_port_stays_reserved_for_the_node() -> anyhow::Result<()> {
+    fn the_chosen_port_stays_reserved_for_the_node() -> Result<()> {
         let address = available("127.0.0.1:0".parse()?)?;
         assert!(
             TcpSocket::new_v4()?.bind(address).is_err(),

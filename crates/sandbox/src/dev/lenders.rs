@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_client::{Client, Rpc, identifier};
 use interlock_record::{IdType, Measure};
 use interlock_wire::v1;
@@ -36,7 +36,7 @@ impl Lenders {
     ///
     /// # Errors
     /// When they do not in time.
-    pub(super) async fn connect(home: &Home) -> anyhow::Result<Self> {
+    pub(super) async fn connect(home: &Home) -> Result<Self> {
         let give_up = Instant::now() + START_LIMIT;
         let reached = async |member: &str| loop {
             match connect(home, member).await {
@@ -65,11 +65,7 @@ impl Lenders {
     ///
     /// # Errors
     /// When the node refuses it, or does not sign in time.
-    pub(super) async fn write<Q: Rpc>(
-        &self,
-        lender: usize,
-        request: &Q,
-    ) -> anyhow::Result<Q::Response> {
+    pub(super) async fn write<Q: Rpc>(&self, lender: usize, request: &Q) -> Result<Q::Response> {
         let give_up = Instant::now() + START_LIMIT;
         loop {
             match self.nodes[lender].call(request).await {
@@ -88,7 +84,7 @@ impl Lenders {
     ///
     /// # Errors
     /// When it does not in time.
-    pub(super) async fn wait_for_measures(&self, home: &Home) -> anyhow::Result<()> {
+    pub(super) async fn wait_for_measures(&self, home: &Home) -> Result<()> {
         if let Some(bystander) = self.nodes.last() {
             // Polling the developer's node from the start would fill its look-up log.
             self.wait_at(bystander).await?;
@@ -96,7 +92,7 @@ impl Lenders {
         self.wait_at(&connect(home, OWN_MEMBER).await?).await
     }
 
-    async fn wait_at(&self, client: &Client) -> anyhow::Result<()> {
+    async fn wait_at(&self, client: &Client) -> Result<()> {
         let give_up = Instant::now() + START_LIMIT;
         let expected = self.identifiers.iter().filter_map(|row| match row.cause {
             Cause::Flags(measure, _) | Cause::Alternating(measure, _) => Some((row, measure)),
@@ -136,7 +132,7 @@ impl Lenders {
     ///
     /// # Errors
     /// When a node does not accept that in time.
-    pub(super) async fn begin(&self, is_new: bool) -> anyhow::Result<Vec<Vec<u8>>> {
+    pub(super) async fn begin(&self, is_new: bool) -> Result<Vec<Vec<u8>>> {
         self.record_activities().await?;
         if is_new {
             self.share_identifiers().await?;
@@ -162,7 +158,7 @@ impl Lenders {
 ///
 /// # Errors
 /// When the node does not answer.
-pub(super) async fn wait_until_ready(home: &Home) -> anyhow::Result<()> {
+pub(super) async fn wait_until_ready(home: &Home) -> Result<()> {
     let node = connect(home, OWN_MEMBER).await?;
     let give_up = Instant::now() + READY_LIMIT;
     while Instant::now() < give_up {

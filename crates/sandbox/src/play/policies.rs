@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::charter::NextDocument;
 use interlock_admin::exit::Failure;
 use interlock_admin::secret::fill_random;
@@ -12,7 +12,7 @@ use interlock_sim::cascade::Scenario;
 use toml_edit::{DocumentMut, value};
 
 /// A play has no applications or loans, and so no counter, which activity rules would need.
-pub(super) fn without_activity(policy: &str) -> anyhow::Result<String> {
+pub(super) fn without_activity(policy: &str) -> Result<String> {
     let mut policy: DocumentMut = policy.parse()?;
     policy.remove("activity");
     Ok(policy.to_string())
@@ -27,7 +27,7 @@ impl Governors {
     ///
     /// # Errors
     /// When the system has no randomness.
-    pub(super) fn add(&mut self, member: MemberId) -> anyhow::Result<PublicKey> {
+    pub(super) fn add(&mut self, member: MemberId) -> Result<PublicKey> {
         let mut seed = [0; 32];
         fill_random(&mut seed)?;
         let key = SigningKey::from_seed(seed);
@@ -41,7 +41,7 @@ impl Governors {
     ///
     /// # Errors
     /// When a policy is none for a charter, or the file cannot be written.
-    pub(super) fn follow_up(&self, scenario: &Scenario, path: &Path) -> anyhow::Result<()> {
+    pub(super) fn follow_up(&self, scenario: &Scenario, path: &Path) -> Result<()> {
         let name = path.display().to_string();
         let text = std::fs::read_to_string(path).with_context(|| format!("cannot read {name}"))?;
         let mut newest = Charter::parse(&name, &text)?;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use interlock_cluster::{Database, Error, Head, Keys, LEASE};
 use interlock_engine::ledger::rows::StoredRow;
 use interlock_engine::ledger::{Column, MetaKey};
@@ -75,7 +75,7 @@ pub struct Detached {
 ///
 /// # Errors
 /// When the node runs, the database cannot be used, or it holds a cluster that must not be replaced.
-pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Initialised> {
+pub async fn init(materials: LoadedConfig, replace: bool) -> Result<Initialised> {
     let node = Node::from(materials);
     let config = node.cluster_config()?;
     let (_lock, last_signed) = node.lock()?;
@@ -149,7 +149,7 @@ pub async fn init(materials: LoadedConfig, replace: bool) -> anyhow::Result<Init
 }
 
 /// Another history's writes are lost from where the two parted, not from where this store ends.
-fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> anyhow::Result<()> {
+fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> Result<()> {
     let is_undated = store.loss()?.is_some_and(|earlier| earlier.since.is_none());
     store.note_possible_loss(random()?, now)?;
     let Some((parting, loss)) = parting.zip(store.loss()?) else {
@@ -166,17 +166,13 @@ fn raise_loss_alarm(store: &mut Store, parting: Option<Parting>, now: Time) -> a
     Ok(store.apply([(Column::Meta, MetaKey::Loss.bytes(), Some(row.as_slice()))].into_iter())?)
 }
 
-pub(super) fn generate_keys(config: &ClusterConfig) -> anyhow::Result<Keys> {
+pub(super) fn generate_keys(config: &ClusterConfig) -> Result<Keys> {
     Keys::generate(&config.keys).with_context(|| format!("cannot write {}", config.keys.display()))
 }
 
 /// Completes a restore of a single node's store, whose steps are not for the log. Returns whether the
 /// store needs a purge.
-pub(super) fn complete(
-    node: &Node,
-    store: &Store,
-    last_signed: &LastSigned,
-) -> anyhow::Result<bool> {
+pub(super) fn complete(node: &Node, store: &Store, last_signed: &LastSigned) -> Result<bool> {
     let needs_purge = has_unqueued_destruction(store)?;
     node.open_replica(
         SigningPrecondition::Careful {
@@ -194,7 +190,7 @@ pub(super) fn adopt(
     store: &Store,
     last_commit: &mut LastCommitFile,
     applied: Applied,
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let (_, own_tokens) = node.config.open_access()?.tokens().export()?;
     let tokens = store
         .meta(MetaKey::Tokens)?
@@ -214,7 +210,7 @@ pub(super) fn adopt(
 ///
 /// # Errors
 /// When the database cannot be used, or the node is unknown or running.
-pub async fn remove(config: &Config, name: &str) -> anyhow::Result<()> {
+pub async fn remove(config: &Config, name: &str) -> Result<()> {
     let cluster = config.cluster.as_ref().context("there is no [cluster]")?;
     let database = cluster.connect(config.secret_access())?;
     let nodes = database.roster().await?.nodes;
@@ -241,11 +237,7 @@ pub async fn remove(config: &Config, name: &str) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// When the node runs, it has a store, or no other node can be reached.
-pub async fn join(
-    materials: LoadedConfig,
-    replace: bool,
-    backup: Backup,
-) -> anyhow::Result<Joined> {
+pub async fn join(materials: LoadedConfig, replace: bool, backup: Backup) -> Result<Joined> {
     let node = Node::from(materials);
     let (_lock, last_signed) = node.lock()?;
     let database = node.database()?;
@@ -263,7 +255,7 @@ pub async fn join(
 }
 
 /// Whether a store has nothing to lose: it is new, or an incomplete copy.
-pub(super) fn is_blank(store: &Store) -> anyhow::Result<bool> {
+pub(super) fn is_blank(store: &Store) -> Result<bool> {
     let key = if store.is_replicated()? {
         MetaKey::Position
     } else {
@@ -277,7 +269,7 @@ pub(super) fn is_blank(store: &Store) -> anyhow::Result<bool> {
 ///
 /// # Errors
 /// When the node runs, another one leads, or the log cannot be read and `force` is not set.
-pub async fn detach(materials: LoadedConfig, force: bool) -> anyhow::Result<Detached> {
+pub async fn detach(materials: LoadedConfig, force: bool) -> Result<Detached> {
     let node = Node::from(materials);
     let config = node.cluster_config()?;
     let (_lock, mut last_signed) = node.lock()?;
@@ -338,7 +330,7 @@ async fn close_log(
     database: &Database,
     store: &Store,
     applied: &mut Applied,
-) -> anyhow::Result<LeaderState> {
+) -> Result<LeaderState> {
     let config = node.cluster_config()?;
     let keys = Keys::load(&config.keys)?;
     let keys = keys.with_context(|| format!("{} is missing", config.keys.display()))?;
@@ -373,7 +365,7 @@ async fn catch_up(
     store: &Store,
     keys: &Keys,
     applied: &mut Applied,
-) -> anyhow::Result<(Head, LeaderState)> {
+) -> Result<(Head, LeaderState)> {
     loop {
         let fetched = database.fetch(applied.position, keys).await?;
         for step in fetched.steps {
@@ -393,7 +385,7 @@ async fn catch_up(
 }
 
 /// Waits until the lease in `head` has run out, and fails if anybody renews or takes it.
-async fn require_no_leader(database: &Database, head: Head) -> anyhow::Result<()> {
+async fn require_no_leader(database: &Database, head: Head) -> Result<()> {
     let end = Instant::now() + LEASE;
     while head.leader.is_some() && Instant::now() < end {
         tokio::time::sleep(POLL_EVERY).await;

@@ -11,7 +11,7 @@
 use std::io::{BufWriter, ErrorKind, Write as _};
 use std::path::PathBuf;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_engine::ledger::rows::{JournalRow, LoanRow, StoredRow};
 use interlock_engine::ledger::{CUSTOMER_CHANGES, Column, Draft, Ledger as _, MetaKey};
 use interlock_engine::replica::with_stored_charters;
@@ -73,7 +73,7 @@ pub(super) fn keep(
     store: &Store,
     step: u64,
     backup: Backup,
-) -> anyhow::Result<Option<PathBuf>> {
+) -> Result<Option<PathBuf>> {
     // Another origin's writes were never the cluster's. An existing note has not raised its alarm yet.
     let note = note_path(node);
     if store.is_replicated().unwrap_or(false) && !note.try_exists()? {
@@ -123,7 +123,7 @@ pub(super) fn keep(
 }
 
 /// Of the journal and the loans only times and counts are noted, since their rows may have to be removed later.
-fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
+fn latest_entries(store: &Store) -> Result<Vec<u8>> {
     let [mut journal, audit] = tails(store)?;
     for (_, value) in &mut journal {
         let JournalRow {
@@ -170,7 +170,7 @@ fn latest_entries(store: &Store) -> anyhow::Result<Vec<u8>> {
 
 impl Discarded {
     /// Compares the note with the new store. Deletes it if nothing is missing there. Blocks.
-    pub(super) fn find(node: &Node, store: &Store) -> anyhow::Result<Option<Self>> {
+    pub(super) fn find(node: &Node, store: &Store) -> Result<Option<Self>> {
         let note = note_path(node);
         let unreadable = || format!("cannot read {}", note.display());
         let step = match std::fs::read(&note) {
@@ -238,7 +238,7 @@ impl Discarded {
 
     /// A view of the store with the loss alarm raised. A replica that is opened on it journals the loss
     /// in its first step, and so commits it.
-    pub(super) fn raised_in(&self, store: &Store, now: Time) -> anyhow::Result<Store> {
+    pub(super) fn raised_in(&self, store: &Store, now: Time) -> Result<Store> {
         let since = self.since.map(Time::micros);
         let until = self.until.map(Time::micros);
         let known = store.loss()?.unwrap_or(LossRow {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::bail;
+use anyhow::{Result, bail};
 use interlock_cluster::{Error, Fetched, Head, LEASE, Lease, Position};
 use interlock_node::custody::last_signed::LastSigned;
 use interlock_node::writer::meters::WriterMeters;
@@ -111,7 +111,7 @@ impl<N: Network> Candidate<N> {
     ///
     /// # Errors
     /// When the store fails, or has fallen behind the start of the log.
-    pub(super) async fn run(mut self, stop: CancellationToken) -> anyhow::Result<()> {
+    pub(super) async fn run(mut self, stop: CancellationToken) -> Result<()> {
         let mut observed = None;
         let mut not_before = Instant::now();
         let mut own_term = None;
@@ -245,7 +245,7 @@ impl<N: Network> Candidate<N> {
     }
 
     /// Runs one round. Returns whether it has completed.
-    async fn follow(&mut self, observed: &mut Option<Observed>) -> anyhow::Result<bool> {
+    async fn follow(&mut self, observed: &mut Option<Observed>) -> Result<bool> {
         let round = self.cluster.rounds.start();
         let started_at = Instant::now();
         let position = self.copy.lock().applied.position;
@@ -301,7 +301,7 @@ impl<N: Network> Candidate<N> {
         Ok(is_current)
     }
 
-    async fn apply(&self, fetched: Fetched, is_current: bool, is_new: bool) -> anyhow::Result<()> {
+    async fn apply(&self, fetched: Fetched, is_current: bool, is_new: bool) -> Result<()> {
         let Fetched { steps, state, .. } = fetched;
         let copy = self.copy.clone();
         let has_steps = !steps.is_empty();
@@ -374,7 +374,7 @@ impl<N: Network> Candidate<N> {
             });
     }
 
-    async fn fetch_failed(&self, error: &Error, position: Position) -> anyhow::Result<()> {
+    async fn fetch_failed(&self, error: &Error, position: Position) -> Result<()> {
         match error {
             Error::Pruned => bail!(
                 "the log no longer has the steps after {}: start the node again, and it copies another node's store",
@@ -397,7 +397,7 @@ impl<N: Network> Candidate<N> {
         Ok(())
     }
 
-    fn apply_failed(&self, error: anyhow::Error) -> anyhow::Result<()> {
+    fn apply_failed(&self, error: anyhow::Error) -> Result<()> {
         match error.downcast_ref::<StoreError>() {
             Some(failure) if failure.is_disk_full() => {
                 self.set_diverged("this node's disk is full: make room".to_owned());

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_cluster::{Database, Head, Keys, Position};
 use interlock_engine::ledger::rows::{
     CountersRow, JournalRow, PackedLoanRow, SealedRow, StoredRow,
@@ -85,7 +85,7 @@ pub(super) struct History<'a> {
 impl History<'_> {
     /// The earliest parting that this node or another one has found, which is then in the reason of
     /// the halt. `None` if no commit is known to be lost.
-    pub(super) async fn parting(&self) -> anyhow::Result<Option<Parting>> {
+    pub(super) async fn parting(&self) -> Result<Option<Parting>> {
         let head = self.database.exists().await?;
         let Some(head) = head.filter(|head| head.position.cluster == self.position.cluster) else {
             return Ok(None);
@@ -107,7 +107,7 @@ impl History<'_> {
         Ok(Some(own))
     }
 
-    async fn is_missing_from(&self, head: &Head) -> anyhow::Result<bool> {
+    async fn is_missing_from(&self, head: &Head) -> Result<bool> {
         if self.position.step >= head.position.step {
             return Ok(self.position != head.position);
         }
@@ -121,7 +121,7 @@ impl History<'_> {
     }
 
     /// Reads the log backwards, from the last step that the store can share with it.
-    async fn last_common_entry(&self, head: &Head) -> anyhow::Result<Parting> {
+    async fn last_common_entry(&self, head: &Head) -> Result<Parting> {
         let mut end = head.position.step.min(self.position.step) + 1;
         while end > 1 {
             let steps = self.database.steps_before(end, self.keys).await?;
@@ -144,7 +144,7 @@ impl History<'_> {
 }
 
 /// The time of the latest entry in these steps that the store has too. Blocks.
-fn latest_shared(store: &Store, steps: &[interlock_cluster::Step]) -> anyhow::Result<Option<Time>> {
+fn latest_shared(store: &Store, steps: &[interlock_cluster::Step]) -> Result<Option<Time>> {
     let mut latest = None;
     for step in steps {
         for (column, key, value) in ungroup(&Step::decode(step.payload.as_slice())?.changes)? {
@@ -180,11 +180,7 @@ pub(super) fn journal_entries(value: &[u8]) -> u64 {
 }
 
 /// The time of the store's entry at `key`.
-pub(super) fn stored_time(
-    store: &Store,
-    column: Column,
-    key: &[u8],
-) -> anyhow::Result<Option<Time>> {
+pub(super) fn stored_time(store: &Store, column: Column, key: &[u8]) -> Result<Option<Time>> {
     Ok(store
         .get(column, key)?
         .and_then(|value| entry_time(column, key, &value)))
@@ -195,7 +191,7 @@ fn audit_row(value: &[u8]) -> Option<AuditRow> {
 }
 
 /// The latest entries of the journal and of the audit log, each oldest first. Blocks.
-pub(super) fn tails(store: &Store) -> anyhow::Result<[Vec<Row>; 2]> {
+pub(super) fn tails(store: &Store) -> Result<[Vec<Row>; 2]> {
     let meta = |key| store.meta(key).map(Option::unwrap_or_default);
     let journal = <CountersRow as StoredRow>::decode(&meta(MetaKey::Counters)?)?.journal;
     let audit = <AuditHeadRow as StoredRow>::decode(&meta(MetaKey::AuditHead)?)?.number;
@@ -209,7 +205,7 @@ pub(super) fn tails(store: &Store) -> anyhow::Result<[Vec<Row>; 2]> {
 }
 
 /// When the most recently reported loans were reported, and their keys. Blocks.
-pub(super) fn latest_loans(store: &Store) -> anyhow::Result<BTreeSet<(Time, Vec<u8>)>> {
+pub(super) fn latest_loans(store: &Store) -> Result<BTreeSet<(Time, Vec<u8>)>> {
     let mut latest = BTreeSet::new();
     store.scan(Column::Retention, |key, value| {
         latest.extend(entry_time(Column::Retention, key, value).map(|time| (time, key.to_vec())));
@@ -222,7 +218,7 @@ pub(super) fn latest_loans(store: &Store) -> anyhow::Result<BTreeSet<(Time, Vec<
 }
 
 /// A sentence on what a node has that is later than the parting. Blocks.
-pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> anyhow::Result<String> {
+pub(super) fn holdings(store: &Store, node: &str, parting: Parting) -> Result<String> {
     let [journal, audit] = tails(store)?;
     let is_later = |time: Option<Time>| time > parting.time();
     let later = journal

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use anyhow::Result;
 use interlock_cluster::Position;
 use interlock_engine::ledger::{Column, MetaKey, PURGES};
 use interlock_engine::replica::with_stored_charters;
@@ -58,7 +59,7 @@ pub(super) enum Source {
 
 impl LocalCopy {
     /// Applies steps in one commit, after which the copy is at `position`. Blocks.
-    pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> anyhow::Result<()> {
+    pub(super) fn apply(&mut self, steps: &[Step], position: Position) -> Result<()> {
         let rows = ungroup(steps.iter().flat_map(|step| &step.changes))?;
         let applied = Applied {
             position,
@@ -86,7 +87,7 @@ impl LocalCopy {
     }
 
     /// Makes the API accept the tokens that the store has, if it has any.
-    pub(super) fn load_tokens(&self) -> anyhow::Result<()> {
+    pub(super) fn load_tokens(&self) -> Result<()> {
         let Some(row) = self.store.meta(MetaKey::Tokens)? else {
             return Ok(());
         };
@@ -97,7 +98,7 @@ impl LocalCopy {
     }
 
     /// Tells the API about the store and the leader's state.
-    pub(super) fn publish(&mut self, state: LeaderState, source: Source) -> anyhow::Result<()> {
+    pub(super) fn publish(&mut self, state: LeaderState, source: Source) -> Result<()> {
         if self.are_charters_stale {
             let charters =
                 with_stored_charters(Charters::clone(&self.charters.borrow()), &self.store)?;
@@ -164,7 +165,7 @@ impl LocalCopy {
     }
 
     /// Notes that the destroyer has finished a purge. Its first one covers what was in no queue. Blocks.
-    pub(super) fn purged(&mut self) -> anyhow::Result<()> {
+    pub(super) fn purged(&mut self) -> Result<()> {
         if std::mem::take(&mut self.applied.needs_purge) {
             self.apply(&[], self.applied.position)?;
         }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use interlock_cluster::{Database, Node};
 use interlock_node::config::ClusterConfig;
 use interlock_node::readiness::cluster::ClusterNode as _;
@@ -64,7 +64,7 @@ pub(super) async fn require_unique_name(
     config: &ClusterConfig,
     database: &Database,
     siblings: &Siblings,
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let nodes = database
         .roster()
         .await
@@ -168,7 +168,7 @@ impl Membership {
         }
     }
 
-    async fn prune(&self) -> anyhow::Result<()> {
+    async fn prune(&self) -> Result<()> {
         let pruned = match self.cluster.term() {
             Some(_) => self.cluster.database.prune(self.retention).await,
             None => Ok(()),
@@ -268,7 +268,7 @@ impl Membership {
         }
     }
 
-    async fn investigate(&self) -> anyhow::Result<()> {
+    async fn investigate(&self) -> Result<()> {
         let Cluster {
             name,
             keys,
@@ -329,10 +329,7 @@ impl Membership {
 }
 
 /// Another node's status if it follows the log, or else why it is of no use.
-pub(super) async fn current_status(
-    channel: Channel,
-    limit: Duration,
-) -> anyhow::Result<v1::ClusterStatus> {
+pub(super) async fn current_status(channel: Channel, limit: Duration) -> Result<v1::ClusterStatus> {
     let mut client = SiblingClient::new(channel);
     let status = timeout(limit, client.get_status(v1::GetClusterStatusRequest {})).await;
     let status = status.ok().context("it does not answer")?;

@@ -42,8 +42,8 @@ use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::{ErrorReason, first_violation, refusal, v1};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
-use tonic::Status;
 use tonic::transport::Channel;
+use tonic::{Result, Status};
 
 pub use self::admin::{Detached, Initialised, Joined, detach, init, join, remove};
 pub use self::discarded::{Backup, Discarded};
@@ -202,7 +202,7 @@ impl Cluster {
 
     /// Waits until the store has every step that any node can have shown, so that their cursors and
     /// tokens are valid here.
-    pub(crate) async fn require_current(&self) -> Result<(), Status> {
+    pub(crate) async fn require_current(&self) -> Result<()> {
         if self.is_current_after(WATCH_TIMEOUT).await {
             Ok(())
         } else {
@@ -256,7 +256,7 @@ impl Cluster {
     }
 
     /// Makes this node hand over to `to`, or to the most advanced standby if that is empty.
-    pub(crate) async fn step_down(&self, to: &str) -> Result<(), Status> {
+    pub(crate) async fn step_down(&self, to: &str) -> Result<()> {
         let _ = timeout(SUCCESSOR_TIMEOUT, self.await_successor(to)).await;
         let successor = self.view().successor(&self.name, to).ok_or_else(|| {
             let who = if to.is_empty() {
@@ -286,7 +286,7 @@ impl Cluster {
     }
 
     /// Waits until a node other than `old` leads.
-    pub(crate) async fn await_leader_other_than(&self, old: &str) -> Result<(), Status> {
+    pub(crate) async fn await_leader_other_than(&self, old: &str) -> Result<()> {
         let mut leader = self.leader.subscribe();
         let changed = leader.wait_for(|leader| match leader {
             Leader::None => false,

@@ -19,10 +19,10 @@ use interlock_wire::v1::DiagnosticCode;
 use interlock_wire::{ErrorReason, REASON_HEADER};
 use tokio::time::{Instant, sleep};
 use tokio_stream::StreamExt as _;
-use tonic::Status;
 use tonic::body::Body;
 use tonic::service::Routes;
 use tonic::transport::Channel;
+use tonic::{Result, Status};
 use tonic_types::StatusExt as _;
 use tower::ServiceExt as _;
 
@@ -50,7 +50,7 @@ struct Buffered {
 }
 
 impl Buffered {
-    async fn read(request: Request<Body>) -> Result<Self, Status> {
+    async fn read(request: Request<Body>) -> Result<Self> {
         let (head, body) = request.into_parts();
         match Limited::new(body, MAX_REQUEST_BYTES).collect().await {
             Ok(body) => Ok(Self {
@@ -128,7 +128,7 @@ async fn read_here(
     cluster: &Cluster,
     local: Routes,
     request: Request<Body>,
-) -> Result<Response<Body>, Status> {
+) -> Result<Response<Body>> {
     let _overdue = cluster.before_read().await;
     run_here(cluster, local, request).await
 }
@@ -138,7 +138,7 @@ async fn read_or_warn(
     local: Routes,
     mut request: Request<Body>,
     placement: Placement,
-) -> Result<Response<Body>, Status> {
+) -> Result<Response<Body>> {
     let current = cluster.require_current().await;
     // A read may lack acknowledged writes without a leader too, if the database has lost commits.
     let is_doubtful = {
@@ -166,7 +166,7 @@ async fn run_here(
     cluster: &Cluster,
     local: Routes,
     request: Request<Body>,
-) -> Result<Response<Body>, Status> {
+) -> Result<Response<Body>> {
     // The steps that the call has waited for may have revoked its token.
     Caller::check_revoked()?;
     let Ok(response) = local.oneshot(request).await;
@@ -195,7 +195,7 @@ async fn try_leader(cluster: &Cluster, request: &Buffered) -> Option<Response<Bo
 }
 
 /// Runs a call at the leader, at most once. The error says that there is no answer of the leader's.
-async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Body>, Status> {
+async fn at_leader(cluster: &Cluster, request: &Buffered) -> Result<Response<Body>> {
     let caller = Caller::require()?;
     let deadline = Instant::now() + ELECTION_WAIT;
     let mut leaders = cluster.leader.subscribe();
@@ -259,10 +259,7 @@ pub(crate) async fn run_forwarded(cluster: &Cluster, request: Request<Body>) -> 
 }
 
 /// Sends a call to another node. `None`: it has certainly not been run.
-async fn forward(
-    channel: Channel,
-    request: Request<Body>,
-) -> Result<Option<Response<Body>>, Status> {
+async fn forward(channel: Channel, request: Request<Body>) -> Result<Option<Response<Body>>> {
     match channel.oneshot(request).await {
         Ok(response) if response.headers().contains_key(NOT_RUN) => Ok(None),
         Ok(response) => Ok(Some(response.map(ending_in_status))),

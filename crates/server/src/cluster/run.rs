@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_cluster::{Database, Error, Keys, RENEW_EVERY};
 use interlock_engine::replica::with_stored_charters;
 use interlock_node::CharterWatch;
@@ -51,7 +51,7 @@ pub(crate) async fn run<N: Network>(
     network: N,
     stop: impl Future<Output = ()>,
     ready: impl FnOnce(&NodeHandles),
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let node = Arc::new(node);
     let config = node.cluster_config()?;
     let (_key_lock, last_signed) = node.lock()?;
@@ -169,7 +169,7 @@ pub(crate) async fn run<N: Network>(
 }
 
 /// Only a leader listens for other members. A wrong address must show now, and not in an emergency.
-async fn check_peer_address(node: &Node, network: &impl Network) -> anyhow::Result<()> {
+async fn check_peer_address(node: &Node, network: &impl Network) -> Result<()> {
     let Some(address) = &node.config.listen else {
         return Ok(());
     };
@@ -188,7 +188,7 @@ async fn prepare_store(
     database: &Database,
     siblings: &Siblings,
     last_signed: &LastSigned,
-) -> anyhow::Result<Keys> {
+) -> Result<Keys> {
     let path = &node.cluster_config()?.keys;
     let keys = || {
         let keys = Keys::load(path).with_context(|| format!("cannot read {}", path.display()))?;
@@ -245,7 +245,7 @@ fn open(
     siblings: Siblings,
     shutdown: &CancellationToken,
     tasks: &mut JoinSet<()>,
-) -> anyhow::Result<(NodeHandles, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
+) -> Result<(NodeHandles, Arc<Cluster>, SharedCopy, writer::MirrorQueue)> {
     let (store, last_commit, content_keys) = node.open_stores()?;
     let applied = Applied::read(&store)?.context("the store is an incomplete copy")?;
     ensure!(

@@ -10,7 +10,7 @@ use interlock_wire::v1::cluster_client::ClusterClient;
 use interlock_wire::v1::cluster_server::Cluster as ClusterApi;
 use interlock_wire::{ErrorReason, refusal, sibling, v1};
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Result, Status};
 
 use super::delegate::submitted_input;
 use super::router::own_request;
@@ -27,7 +27,7 @@ pub(crate) struct SiblingService {
 }
 
 impl ClusterService {
-    fn cluster(&self) -> Result<&Arc<Cluster>, Status> {
+    fn cluster(&self) -> Result<&Arc<Cluster>> {
         Caller::require()?;
         self.0.as_ref().ok_or_else(|| {
             let why = "this node is in no cluster: its configuration has no [cluster]";
@@ -82,7 +82,7 @@ impl Sibling for SiblingService {
         Ok(Response::new(self.cluster.status()))
     }
 
-    type CopyStoreStream = ReceiverStream<Result<sibling::CopyStoreResponse, Status>>;
+    type CopyStoreStream = ReceiverStream<Result<sibling::CopyStoreResponse>>;
 
     async fn copy_store(
         &self,
@@ -123,7 +123,7 @@ impl Sibling for SiblingService {
         Ok(Response::new(facts))
     }
 
-    type ReadLookupsStream = ReceiverStream<Result<sibling::ReadLookupsResponse, Status>>;
+    type ReadLookupsStream = ReceiverStream<Result<sibling::ReadLookupsResponse>>;
 
     async fn read_lookups(
         &self,

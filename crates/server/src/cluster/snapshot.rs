@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, Result, bail};
 use interlock_cluster::{Database, Keys};
 use interlock_engine::ledger::{Column, MetaKey};
 use interlock_node::config::ClusterConfig;
@@ -102,7 +102,7 @@ pub(super) async fn receive(
     siblings: &Siblings,
     last_signed: &LastSigned,
     backup: Backup,
-) -> anyhow::Result<Joined> {
+) -> Result<Joined> {
     let config = node.cluster_config()?;
     let (from, channel) = source(config, database, siblings).await?;
     let kept = keep_old_store(node, database, backup).await?;
@@ -150,7 +150,7 @@ async fn keep_old_store(
     node: &Node,
     database: &Database,
     backup: Backup,
-) -> anyhow::Result<Option<PathBuf>> {
+) -> Result<Option<PathBuf>> {
     let store = match Store::open(&node.config.data, random()?) {
         Ok(store) if is_blank(&store).unwrap_or(false) => return Ok(None),
         Ok(store) => store,
@@ -182,7 +182,7 @@ pub(super) async fn source(
     config: &ClusterConfig,
     database: &Database,
     siblings: &Siblings,
-) -> anyhow::Result<(String, Channel)> {
+) -> Result<(String, Channel)> {
     let Some(head) = database.exists().await? else {
         bail!("the database has no cluster: run `interlock cluster init` on the first node");
     };
@@ -214,7 +214,7 @@ async fn write(
     store: Store,
     first: CopyStoreResponse,
     mut parts: Streaming<CopyStoreResponse>,
-) -> anyhow::Result<(u64, u64)> {
+) -> Result<(u64, u64)> {
     let mut next = Some(first);
     let mut count = 0;
     while let Some(part) = next {

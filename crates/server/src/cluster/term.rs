@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_cluster::Lease;
 use interlock_engine::ledger::MetaKey;
 use interlock_engine::replica::{SigningPrecondition, destruction_begun, head_of};
@@ -65,7 +65,7 @@ struct Running {
     readiness: Arc<Readiness>,
     /// The previous leader's degraded reasons.
     inherited: Vec<i32>,
-    writer_ended: oneshot::Receiver<anyhow::Result<()>>,
+    writer_ended: oneshot::Receiver<Result<()>>,
 }
 
 /// Why a term has ended.
@@ -87,7 +87,7 @@ impl<N: Network> Candidate<N> {
         &mut self,
         lease: Lease,
         previous: Option<LeaderState>,
-    ) -> anyhow::Result<End> {
+    ) -> Result<End> {
         let number = lease.term();
         let feed = Some(self.node.feed.number.0);
         // Only then does the log certainly have every record that has left a node.
@@ -132,7 +132,7 @@ impl<N: Network> Candidate<N> {
     }
 
     /// How the replica starts. `is_confirmed`: the last leader knew the feed's last record.
-    fn start(&mut self, resumes: bool, is_confirmed: bool) -> anyhow::Result<SigningPrecondition> {
+    fn start(&mut self, resumes: bool, is_confirmed: bool) -> Result<SigningPrecondition> {
         let store = &self.handles.read.store;
         let feed = self.node.feed;
         let first = std::mem::replace(&mut self.first_signature, FirstSignature::Careful);
@@ -152,7 +152,7 @@ impl<N: Network> Candidate<N> {
         Ok(start)
     }
 
-    async fn open(&mut self, opening: Opening, tasks: &mut JoinSet<()>) -> anyhow::Result<Running> {
+    async fn open(&mut self, opening: Opening, tasks: &mut JoinSet<()>) -> Result<Running> {
         let Opening {
             lease,
             number,
@@ -264,7 +264,7 @@ impl<N: Network> Candidate<N> {
         }: Running,
         keeper: &mut tokio::task::JoinHandle<interlock_cluster::Error>,
         shutdown: &CancellationToken,
-    ) -> anyhow::Result<End> {
+    ) -> Result<End> {
         self.cluster.successor.lock().take();
         self.cluster
             .leader

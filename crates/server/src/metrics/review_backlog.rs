@@ -1,7 +1,7 @@
 //! What waits for this member's people: measures to confirm, and disputes to answer.
 
 use interlock_engine::ledger::rows::{ApprovalRow, PendingChangeRow};
-use interlock_engine::ledger::{DisputeOf, LedgerError};
+use interlock_engine::ledger::{DisputeOf, Result};
 use interlock_node_api::ReadContext;
 use interlock_record::Time;
 
@@ -27,7 +27,7 @@ pub(super) struct ReviewBacklog {
 
 impl ReviewBacklog {
     /// Blocks.
-    pub(super) fn read(context: &ReadContext, now: Time) -> Result<Self, LedgerError> {
+    pub(super) fn read(context: &ReadContext, now: Time) -> Result<Self> {
         let measures = context.waiting_measures(MAX_BACKLOG_COUNTED)?;
         let disputes = context.waiting_disputes(DisputeOf::Own, MAX_BACKLOG_COUNTED)?;
         let changes = PendingChangeRow::pending(&context.store, now)?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_cluster::Database;
 use interlock_engine::local::{LocalSettings, Mode};
 use interlock_engine::replica::{Replica, ReplicaConfig, SigningPrecondition, head_of};
@@ -110,7 +110,7 @@ impl Node {
         ConsortiumId(self.first.id().0)
     }
 
-    pub(crate) fn cluster_config(&self) -> anyhow::Result<&ClusterConfig> {
+    pub(crate) fn cluster_config(&self) -> Result<&ClusterConfig> {
         self.config
             .cluster
             .as_ref()
@@ -118,13 +118,13 @@ impl Node {
     }
 
     /// The cluster's database, which is connected to with its first use.
-    pub(crate) fn database(&self) -> anyhow::Result<Database> {
+    pub(crate) fn database(&self) -> Result<Database> {
         self.cluster_config()?.connect(self.config.secret_access())
     }
 
     /// Locks the key and what it has signed. This comes first: a process with the same key may be
     /// ending, or must not be disturbed.
-    pub(crate) fn lock(&self) -> anyhow::Result<(Option<KeyLock>, LastSigned)> {
+    pub(crate) fn lock(&self) -> Result<(Option<KeyLock>, LastSigned)> {
         let lock = self
             .config
             .feed_key
@@ -158,7 +158,7 @@ impl Node {
         start: SigningPrecondition,
         store: &Store,
         last_run: Option<Time>,
-    ) -> anyhow::Result<Replica> {
+    ) -> Result<Replica> {
         let opening = ReplicaConfig {
             first: self.first.clone(),
             later: self.later.clone(),
@@ -201,7 +201,7 @@ impl Node {
         cluster: Option<Arc<Cluster>>,
         shutdown: &CancellationToken,
         tasks: &mut JoinSet<()>,
-    ) -> anyhow::Result<NodeHandles> {
+    ) -> Result<NodeHandles> {
         let Self {
             config,
             feed,
@@ -396,7 +396,7 @@ impl Writing {
             WriterMeters,
         ),
         tasks: &mut JoinSet<()>,
-    ) -> std::io::Result<oneshot::Receiver<anyhow::Result<()>>> {
+    ) -> std::io::Result<oneshot::Receiver<Result<()>>> {
         let Self {
             replica,
             queue,
@@ -536,7 +536,7 @@ pub(crate) fn start_of(
     last_signed: &mut LastSigned,
     store: &Store,
     feed: FeedId,
-) -> anyhow::Result<(SigningPrecondition, Option<UnconfirmedMarker>)> {
+) -> Result<(SigningPrecondition, Option<UnconfirmedMarker>)> {
     let marker = UnconfirmedMarker::open(last_signed)?;
     if let FirstSignature::Forced(reason) = first {
         tracing::warn!(reason, "signs without having asked the others first");

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use interlock_rules::text::check_toml_limits;
 use serde::de::DeserializeOwned;
 use toml::{Table, Value};
@@ -85,7 +85,7 @@ impl Environment {
         &self,
         file: ConfigFile,
         path: &Path,
-    ) -> anyhow::Result<(T, RetiredKeys)> {
+    ) -> Result<(T, RetiredKeys)> {
         let mut settings = self.read::<T>(file, path)?;
         let config = settings.build(&self.describe(path));
         let config = accept(config, &settings.faults)?;
@@ -96,11 +96,7 @@ impl Environment {
     ///
     /// # Errors
     /// When the file cannot be read, or settings or variables are invalid.
-    pub fn settings<T: DeserializeOwned>(
-        &self,
-        file: ConfigFile,
-        path: &Path,
-    ) -> anyhow::Result<Table> {
+    pub fn settings<T: DeserializeOwned>(&self, file: ConfigFile, path: &Path) -> Result<Table> {
         let settings = self.read::<T>(file, path)?;
         accept(Some(settings.table), &settings.faults)
     }
@@ -109,11 +105,7 @@ impl Environment {
     ///
     /// # Errors
     /// When the file cannot be read, or is not TOML.
-    pub fn read<T: DeserializeOwned>(
-        &self,
-        file: ConfigFile,
-        path: &Path,
-    ) -> anyhow::Result<Settings> {
+    pub fn read<T: DeserializeOwned>(&self, file: ConfigFile, path: &Path) -> Result<Settings> {
         let mut settings = if self.replaces(path) {
             Settings::default()
         } else {
@@ -152,7 +144,7 @@ impl Environment {
     }
 }
 
-fn read_file<T: DeserializeOwned>(file: ConfigFile, path: &Path) -> anyhow::Result<Settings> {
+fn read_file<T: DeserializeOwned>(file: ConfigFile, path: &Path) -> Result<Settings> {
     let text = interlock_files::read_to_string(path)
         .with_context(|| format!("cannot read the configuration {}", path.display()))?;
     check_toml_limits(&path.display().to_string(), &text)?;
@@ -162,11 +154,7 @@ fn read_file<T: DeserializeOwned>(file: ConfigFile, path: &Path) -> anyhow::Resu
 }
 
 /// A variable's setting, in its type: `7` is a number for `feed` and text for `member`.
-fn parse<T: DeserializeOwned>(
-    file: ConfigFile,
-    keys: &str,
-    text: &OsStr,
-) -> anyhow::Result<Settings> {
+fn parse<T: DeserializeOwned>(file: ConfigFile, keys: &str, text: &OsStr) -> Result<Settings> {
     let text = text.to_str().context("expected UTF-8")?;
     ensure!(!text.is_empty(), "expected a value, got an empty one");
     // A type error would quote the value.
@@ -185,11 +173,7 @@ fn parse<T: DeserializeOwned>(
 }
 
 /// Reads a value as a file that has only this setting.
-fn validate<T: DeserializeOwned>(
-    file: ConfigFile,
-    keys: &str,
-    value: Value,
-) -> anyhow::Result<Settings> {
+fn validate<T: DeserializeOwned>(file: ConfigFile, keys: &str, value: Value) -> Result<Settings> {
     let mut alone = Table::new();
     insert(&mut alone, keys, value)?;
     let text = toml::to_string(&alone)?;
@@ -198,7 +182,7 @@ fn validate<T: DeserializeOwned>(
     Ok(settings)
 }
 
-fn insert(table: &mut Table, keys: &str, value: Value) -> anyhow::Result<()> {
+fn insert(table: &mut Table, keys: &str, value: Value) -> Result<()> {
     let Some((key, rest)) = keys.split_once(SEPARATOR) else {
         table.insert(keys.to_owned(), value);
         return Ok(());

@@ -12,7 +12,7 @@ use interlock_record::{ActivityKind, Measure, StatementId, SubjectTag, Time};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{Answer, CallResponse, Check, Person};
 use interlock_wire::{ErrorReason, refusal, v1};
-use tonic::{Code, Status};
+use tonic::{Code, Result, Status};
 use tonic_types::StatusExt as _;
 
 use super::super::check::{ApplicantRows, Application, decide_application, read_applicant};
@@ -27,7 +27,7 @@ impl CounterSharing<'_> {
         &self,
         origin: &Origin,
         application: Application,
-    ) -> Result<v1::CheckApplicationResponse, Status> {
+    ) -> Result<v1::CheckApplicationResponse> {
         let node = self.node;
         let at = node.now();
         let (mut rows, mut findings) = read_applicant(node, &application, at).await?;
@@ -71,7 +71,7 @@ impl CounterSharing<'_> {
         rows: ApplicantRows,
         findings: &FeedFindings,
         at: Time,
-    ) -> Result<v1::CheckApplicationResponse, Status> {
+    ) -> Result<v1::CheckApplicationResponse> {
         let response = v1::CheckApplicationResponse {
             not_recorded_reason: error.get_details_error_info().ok_or(error)?.reason,
             complete: false,
@@ -248,7 +248,7 @@ impl CounterSharing<'_> {
         origin: &Origin,
         number: &str,
         ids: &[Vec<u8>],
-    ) -> Result<(), Status> {
+    ) -> Result<()> {
         let Self { node, counter } = self;
         let mut waiting = Vec::new();
         if is_replaying(&node.store).map_err(|it| refusal(ErrorReason::StoreFailed, it))? {
@@ -294,7 +294,7 @@ impl CounterSharing<'_> {
         application: &Application,
         profile: &Profile,
         cap: Measure,
-    ) -> Result<(CallResponse, Answer), Status> {
+    ) -> Result<(CallResponse, Answer)> {
         let subject = application.activity.subject;
         self.node
             .sandbox
@@ -361,7 +361,7 @@ impl CounterSharing<'_> {
         application: &Application,
         profile: &Profile,
         mut check: Check,
-    ) -> Result<CallResponse, Status> {
+    ) -> Result<CallResponse> {
         let Self { node, counter } = self;
         let registered = &profile.identifiers[profile.given..];
         let borrower = [application.recorded.as_slice(), registered].concat();

@@ -9,7 +9,7 @@ use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::{
     CallResponse, Drawdown, EntryCopy, Identifier, MAX_IDENTIFIERS, Person,
 };
-use tonic::{Code, Status};
+use tonic::{Code, Result};
 
 use super::super::drawdown::{no_running_loan, personal_tags, reported_borrower};
 use super::CounterSharing;
@@ -24,7 +24,7 @@ impl CounterSharing<'_> {
         profile: &Profile,
         person: Person,
         shared: Vec<u32>,
-    ) -> Result<CallResponse, Status> {
+    ) -> Result<CallResponse> {
         let context = &self.node.counter_context;
         let tags = personal_tags(&profile.identifiers);
         let mut drawdown = Drawdown {
@@ -77,7 +77,7 @@ impl CounterSharing<'_> {
     }
 
     /// Refuses a loan that a report has ended, unless another call has recorded it again since.
-    async fn check_not_ended(&self, number: &str, ids: &[Vec<u8>]) -> Result<(), Status> {
+    async fn check_not_ended(&self, number: &str, ids: &[Vec<u8>]) -> Result<()> {
         let key = loan_key(number);
         let stored = read_store(&self.node.store, move |store| {
             row::<PackedLoanRow>(&store, &key)
@@ -97,7 +97,7 @@ impl CounterSharing<'_> {
     }
 
     /// Returns `None` if the counter has no such running loan.
-    async fn try_drawdown(&self, drawdown: &Drawdown) -> Result<Option<CallResponse>, Status> {
+    async fn try_drawdown(&self, drawdown: &Drawdown) -> Result<Option<CallResponse>> {
         let operation = Operation::Drawdown(drawdown.clone());
         match self.call(operation).await {
             Err(error) if error.code() == Code::NotFound => Ok(None),

@@ -17,7 +17,7 @@ use interlock_wire::counter::{Entry, Undo, Update, time};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use prost::Message as _;
 use tokio::time::{Instant, timeout};
-use tonic::Status;
+use tonic::Result;
 
 use super::erased::feed_copies;
 use crate::queries::disputes::ground_number;
@@ -44,7 +44,7 @@ impl WriteContext {
         &self,
         statement: &Statement,
         request: Option<&IdempotencyKey>,
-    ) -> Result<Option<CounterWrite>, Status> {
+    ) -> Result<Option<CounterWrite>> {
         let Some(id) = statement.target().filter(|it| it.is_of_counter()) else {
             return Ok(None);
         };
@@ -106,7 +106,7 @@ impl WriteContext {
         entry: &Entry,
         statement: &Statement,
         write: &mut CounterWrite,
-    ) -> Result<(Action, String), Status> {
+    ) -> Result<(Action, String)> {
         let is_answered = self.has_answer_from_feeds(entry, statement).await?;
         let is_loan = entry.kind() == v1::ActivityKind::Granted;
 
@@ -146,11 +146,7 @@ impl WriteContext {
 
     /// Whether a statement repeats the resolution of an entry that is also in the feeds. The queue lists both
     /// disputes, so a caller may resolve both, although resolving the one in the feeds settles the entry too.
-    async fn has_answer_from_feeds(
-        &self,
-        entry: &Entry,
-        statement: &Statement,
-    ) -> Result<bool, Status> {
+    async fn has_answer_from_feeds(&self, entry: &Entry, statement: &Statement) -> Result<bool> {
         let Statement::Resolve(answer) = statement else {
             return Ok(false);
         };
@@ -235,10 +231,7 @@ impl ReadContext {
 }
 
 /// This member's entries whose ids begin with `prefix`.
-pub(crate) async fn entries_with(
-    node: &ReadContext,
-    prefix: Vec<u8>,
-) -> Result<Vec<Entry>, Status> {
+pub(crate) async fn entries_with(node: &ReadContext, prefix: Vec<u8>) -> Result<Vec<Entry>> {
     let Some(counter) = node.counter()? else {
         return Ok(Vec::new());
     };
@@ -260,10 +253,7 @@ pub(crate) fn tags_of_loan(
 
 /// Sets each loan's `running` from its entry at the counter. While the counter is unavailable, the loans
 /// keep the value from their reports.
-pub(crate) async fn ask_if_running(
-    node: &ReadContext,
-    loans: &mut [v1::Loan],
-) -> Result<(), Status> {
+pub(crate) async fn ask_if_running(node: &ReadContext, loans: &mut [v1::Loan]) -> Result<()> {
     let Ok(Some(counter)) = node.counter() else {
         return Ok(());
     };
@@ -293,7 +283,7 @@ pub(crate) async fn ask_if_running(
     Ok(())
 }
 
-pub(super) async fn undo_at_counter(node: &ReadContext, import: ImportRow) -> Result<Undo, Status> {
+pub(super) async fn undo_at_counter(node: &ReadContext, import: ImportRow) -> Result<Undo> {
     read_store(&node.store, move |store| undo_of(&import, &store)).await
 }
 
@@ -302,7 +292,7 @@ pub(crate) async fn undone_entries(
     node: &ReadContext,
     import: &ImportRow,
     deadline: Instant,
-) -> Result<(u64, bool), Status> {
+) -> Result<(u64, bool)> {
     let Some(counter) = node.counter()? else {
         return Ok((0, true));
     };
@@ -365,7 +355,7 @@ async fn deferred_cases(
     node: &ReadContext,
     import: u64,
     mut from: Option<Vec<u8>>,
-) -> Result<(Vec<CaseIds>, Option<Vec<u8>>), Status> {
+) -> Result<(Vec<CaseIds>, Option<Vec<u8>>)> {
     let (items, next) = read_store(&node.store, move |store| {
         Ok((deferred_items(&store, &mut from)?, from))
     })

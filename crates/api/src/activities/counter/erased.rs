@@ -11,7 +11,7 @@ use interlock_node::sentences::sentence_and_code;
 use interlock_record::{Activity, ActivityKind, Statement, SubjectTag};
 use interlock_wire::counter::Entry;
 use interlock_wire::v1;
-use tonic::Status;
+use tonic::Result;
 
 use super::super::own::add_loan_identifiers;
 use super::CounterSharing;
@@ -22,10 +22,7 @@ use crate::{ReadContext, read_store};
 
 impl CounterSharing<'_> {
     /// For each item, whether it is a loan that was erased, and so must not be shared again.
-    pub(super) async fn are_erased(
-        &self,
-        loans: Vec<Option<NamedLoan>>,
-    ) -> Result<Vec<bool>, Status> {
+    pub(super) async fn are_erased(&self, loans: Vec<Option<NamedLoan>>) -> Result<Vec<bool>> {
         let named: Vec<_> = loans.iter().flatten().cloned().collect();
         self.node.bar_erased_loans(named).await?;
 
@@ -43,10 +40,7 @@ impl CounterSharing<'_> {
 
     /// For each activity, an item without effect to write in its place, if it was erased or a dispute in
     /// the feeds has ended it. `None` for an activity that may be recorded.
-    pub(super) async fn barred(
-        &self,
-        drafts: &[Draft],
-    ) -> Result<Vec<Option<CounterWriteItem>>, Status> {
+    pub(super) async fn barred(&self, drafts: &[Draft]) -> Result<Vec<Option<CounterWriteItem>>> {
         let mut named = Vec::new();
         let mut loans = Vec::new();
         for draft in drafts {

@@ -29,7 +29,7 @@ use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{self, CallResponse, Entry, time};
 use interlock_wire::{ErrorReason, refusal, timestamp, v1};
 use sha2::{Digest as _, Sha256};
-use tonic::Status;
+use tonic::Result;
 
 use self::entries::undo_at_counter;
 pub(crate) use self::entries::{
@@ -124,7 +124,7 @@ impl CounterSharing<'_> {
         mut request: Option<IdempotencyKey>,
         cases: Vec<OwnCase>,
         cause: WithdrawCause,
-    ) -> Result<v1::CloseActivityResponse, Status> {
+    ) -> Result<v1::CloseActivityResponse> {
         let requested = self.case_ids(cases.clone()).await?;
         let planner = self
             .counter
@@ -191,7 +191,7 @@ impl CounterSharing<'_> {
         request: Option<IdempotencyKey>,
         dispute: ActivityDispute,
         person: Actor,
-    ) -> Result<v1::DisputeActivityResponse, Status> {
+    ) -> Result<v1::DisputeActivityResponse> {
         let Self { node, counter } = self;
         let subject = dispute.borrower.preferred().current;
 
@@ -246,7 +246,7 @@ impl CounterSharing<'_> {
         &self,
         changes: Vec<(Borrower, ActivityChange)>,
         undo: Option<ImportRow>,
-    ) -> Result<v1::PreviewActivityResponse, Status> {
+    ) -> Result<v1::PreviewActivityResponse> {
         let cases = changes
             .iter()
             .cloned()
@@ -331,7 +331,7 @@ impl CounterSharing<'_> {
         })
     }
 
-    pub(super) async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse, Status> {
+    pub(super) async fn list(&self, page_token: &str) -> Result<v1::ListActivityResponse> {
         let Self { node, counter } = self;
         let from = unhex(page_token).filter(|it| [0, 33].contains(&it.len()));
         let from = checked(
@@ -373,7 +373,7 @@ impl CounterSharing<'_> {
     }
 
     /// Makes one call to the counter.
-    async fn call(&self, operation: Operation) -> Result<CallResponse, Status> {
+    async fn call(&self, operation: Operation) -> Result<CallResponse> {
         let context = &self.node.counter_context;
         self.counter.call(context, operation).await
     }
@@ -385,13 +385,13 @@ impl CounterSharing<'_> {
         write: CounterWrite,
         person: Option<Actor>,
         key: Option<IdempotencyKey>,
-    ) -> Result<Published, Status> {
+    ) -> Result<Published> {
         let submission = Submission::new(Write::Counter(write), person, key);
         Ok(self.node.commit(origin, submission).await?.0)
     }
 
     /// For each case, the ids that its entries may have under all of the borrower's tags.
-    async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>, Status> {
+    async fn case_ids(&self, cases: Vec<OwnCase>) -> Result<Vec<CaseIds>> {
         let key = self.counter.key.clone();
         read_store(self.node, move |node| {
             let ids = |OwnCase {
@@ -436,7 +436,7 @@ impl UnnumberedLoans {
     }
 }
 
-fn refuse_trustee(node: &ReadContext) -> Result<(), Status> {
+fn refuse_trustee(node: &ReadContext) -> Result<()> {
     if node.charters.now().is_trustee_feed(node.feed) {
         let why = "a trustee can only close activity and resolve disputes";
         return Err(refusal(ErrorReason::NotEntitled, why));
@@ -464,7 +464,7 @@ fn preview_of(entry: Option<&Entry>, undone: Option<&counter::Undo>) -> v1::Acti
 }
 
 /// A value that is the same for all attempts of a request with an idempotency key, and otherwise random.
-fn token(request: Option<&IdempotencyKey>) -> Result<[u8; 16], Status> {
+fn token(request: Option<&IdempotencyKey>) -> Result<[u8; 16]> {
     match request.and_then(|it| it.key_digests.first()) {
         Some(key) => Ok(*Sha256::digest(key)
             .first_chunk()

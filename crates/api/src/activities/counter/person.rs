@@ -14,7 +14,7 @@ use interlock_wire::counter::list::Of;
 use interlock_wire::counter::{CallResponse, DisputeTotal, Entry, EntryDispute, time};
 use interlock_wire::{timestamp, v1};
 use prost_types::Timestamp;
-use tonic::Status;
+use tonic::{Result, Status};
 
 use crate::borrower::Borrower;
 use crate::responses::instant;
@@ -105,7 +105,7 @@ impl ReadContext {
 /// The disputes that this member has opened at the counter, by the borrower's pseudonym.
 pub(crate) async fn opened_disputes(
     node: &ReadContext,
-) -> Result<BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>, Status> {
+) -> Result<BTreeMap<Vec<u8>, Vec<v1::DisputeHistory>>> {
     let mut opened = BTreeMap::<_, Vec<_>>::new();
     let listed = all_disputes(node).await?;
     for total in listed.disputes.into_iter().filter(|it| it.shared == 0) {
@@ -122,9 +122,7 @@ pub(crate) async fn opened_disputes(
 }
 
 /// The disputes that this member has opened or received at the counter. Only the latter have a subject.
-pub(crate) async fn counted_disputes(
-    node: &ReadContext,
-) -> Result<Vec<v1::DisputeHistory>, Status> {
+pub(crate) async fn counted_disputes(node: &ReadContext) -> Result<Vec<v1::DisputeHistory>> {
     let CallResponse {
         at,
         entries,
@@ -139,7 +137,7 @@ pub(crate) async fn counted_disputes(
         .collect())
 }
 
-async fn all_disputes(node: &ReadContext) -> Result<CallResponse, Status> {
+async fn all_disputes(node: &ReadContext) -> Result<CallResponse> {
     let counter = match node.counter()? {
         Some(counter) if node.settings.mode != Mode::Simulated => counter,
         _ => return Ok(CallResponse::default()),

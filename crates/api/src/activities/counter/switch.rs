@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{FeedActivityRef, MovedActivity};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError, index_key};
+use interlock_engine::ledger::{Column, Ledger as _, Result, index_key};
 use interlock_engine::replica::{FeedActivity, Input};
 use interlock_node::counter::plan::encoded;
 use interlock_node::counter::{Counter, erased_at, unavailable};
@@ -138,7 +138,7 @@ impl WriteContext {
 }
 
 /// Those of these entries that were erased. Blocks.
-fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, LedgerError> {
+fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>> {
     let mut erased = BTreeSet::new();
     for id in ids {
         if erased_at(store, &id)?.is_some() {
@@ -153,13 +153,10 @@ fn erased_among(store: &Store, ids: Vec<Vec<u8>>) -> Result<BTreeSet<Vec<u8>>, L
 fn feed_activities(
     node: &ReadContext,
     from: Position,
-) -> Result<
-    (
-        Vec<(FeedActivityRef, FeedActivity)>,
-        v1::MoveActivityResponse,
-    ),
-    LedgerError,
-> {
+) -> Result<(
+    Vec<(FeedActivityRef, FeedActivity)>,
+    v1::MoveActivityResponse,
+)> {
     let charters = node.charters.now();
     let mut page = v1::MoveActivityResponse::default();
     let reader = node.evidence_reader(&charters);

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::LoanRow;
 use interlock_engine::replica::SubjectEvidence;
 use interlock_record::{MemberId, Reason, Time};
@@ -59,7 +59,7 @@ pub(super) fn reported_arrears(
     context: &ReadContext,
     all: &PersonEvidence,
     at: Time,
-) -> Result<Vec<v1::ReportedArrears>, LedgerError> {
+) -> Result<Vec<v1::ReportedArrears>> {
     let tags: Vec<Loans> = all
         .values()
         .map(|known| arrears_of_tag(context, known, at))
@@ -100,11 +100,7 @@ pub(super) fn reported_arrears(
     Ok(listed)
 }
 
-fn arrears_of_tag(
-    context: &ReadContext,
-    known: &SubjectEvidence,
-    at: Time,
-) -> Result<Loans, LedgerError> {
+fn arrears_of_tag(context: &ReadContext, known: &SubjectEvidence, at: Time) -> Result<Loans> {
     let charters = context.charters.now();
     let setting = context.evidence_reader(&charters).setting();
     let history = scored_arrears(&setting, &known.evidence, at);

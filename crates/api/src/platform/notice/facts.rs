@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_engine::ledger::rows::PendingChangeRow;
 use interlock_i18n::{Language, msg};
 use interlock_node::sentences;
@@ -28,7 +28,7 @@ impl ReadContext {
         (counted, past): (&CountedPerson, Option<Time>),
         at: Time,
         language: Language,
-    ) -> Result<v1::GetNoticeResponse, LedgerError> {
+    ) -> Result<v1::GetNoticeResponse> {
         let readiness = Some(self.readiness.verdict().into());
         let mut explained = self.explanation(asked, at, (None, 1))?;
         counted.explain(&mut explained, past);
@@ -74,7 +74,7 @@ fn add_notice_facts(
     borrower: &Borrower,
     past: Option<Time>,
     at: Time,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let mut all = context.evidence(&context.profile(borrower)?)?;
     all.retain(|tag, _| !context.settings.placeholders.contains(tag));
     part.arrears = reported_arrears(context, &all, at)?;
@@ -97,7 +97,7 @@ fn add_pending_disputes(
     part: &mut v1::BorrowerPart,
     all: &PersonEvidence,
     at: Time,
-) -> Result<(), LedgerError> {
+) -> Result<()> {
     let find = |id: &[u8]| {
         all.values()
             .find_map(|it| Some((it, it.ids.flags.iter().position(|it| it.0 == id)?)))

@@ -1,7 +1,7 @@
 //! When a dispute was received. One that waits for a second person opens up to three days later, and only
 //! the audit log links the two.
 
-use interlock_engine::ledger::LedgerError;
+use interlock_engine::ledger::Result;
 use interlock_record::{Span, hex};
 use interlock_wire::v1;
 use prost_types::Timestamp;
@@ -18,7 +18,7 @@ const MAX_READ: usize = 4_096;
 pub(super) fn received_at(
     context: &ReadContext,
     dispute: &v1::BorrowerDispute,
-) -> Result<Option<Timestamp>, LedgerError> {
+) -> Result<Option<Timestamp>> {
     if dispute.flag.is_empty() {
         return Ok(None);
     }

@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Error;
@@ -53,7 +53,7 @@ struct Made {
 }
 
 impl Backup {
-    pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(crate) async fn run(self, output: &mut Output) -> Result<Exit> {
         let taken = || {
             let name = self.out.display();
             Failure::bad_input(format!(
@@ -101,7 +101,7 @@ impl Backup {
     }
 
     /// Takes the file from the node; what the node says of it.
-    async fn fetch(&self, file: &mut Unfinished) -> anyhow::Result<BackupSummary> {
+    async fn fetch(&self, file: &mut Unfinished) -> Result<BackupSummary> {
         let node = self.node.connect().await?;
         let failure = |error| match error {
             Error::TimedOut { timeout, .. } => {
@@ -154,7 +154,7 @@ struct Unfinished {
 }
 
 impl Unfinished {
-    fn begin(out: &Path) -> anyhow::Result<Self> {
+    fn begin(out: &Path) -> Result<Self> {
         let mut name = out.file_name().unwrap_or_default().to_owned();
         name.push(UNFINISHED);
         let path = out.with_file_name(name);
@@ -169,13 +169,13 @@ impl Unfinished {
         Ok(Self { path, file })
     }
 
-    fn write(&mut self, piece: &[u8]) -> anyhow::Result<()> {
+    fn write(&mut self, piece: &[u8]) -> Result<()> {
         let written = self.file.write_all(piece);
         written.with_context(|| format!("cannot write {}", self.path.display()))
     }
 
     /// Gives the file its name once it is on disk; says whether nobody else had that name.
-    fn take_name(self, out: &Path) -> anyhow::Result<bool> {
+    fn take_name(self, out: &Path) -> Result<bool> {
         let failed = || format!("cannot write {}", out.display());
         self.file.sync_all().with_context(failed)?;
         if !rename_to_free(&self.path, out, &RENAMES).with_context(failed)? {

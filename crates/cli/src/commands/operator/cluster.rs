@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, Failure, bad_input};
 use interlock_admin::manual;
@@ -196,7 +197,7 @@ struct Discarded {
 }
 
 impl ClusterCommand {
-    pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(crate) fn run(self, output: &mut Output) -> Result<Exit> {
         match self {
             Self::Init(command) => block_on(command.run(load(&command.config)?, output)),
             Self::Join(command) => block_on(command.run(load(&command.config)?, output)),
@@ -213,7 +214,7 @@ impl ClusterCommand {
     }
 }
 
-fn configuration(args: &ConfigArgs) -> anyhow::Result<Config> {
+fn configuration(args: &ConfigArgs) -> Result<Config> {
     let config = args.load()?;
     if config.cluster.is_none() {
         let path = quoted(args.path());
@@ -224,7 +225,7 @@ fn configuration(args: &ConfigArgs) -> anyhow::Result<Config> {
 }
 
 /// Reads the configuration and the keys, as a start of the node does.
-fn load(args: &ConfigArgs) -> anyhow::Result<LoadedConfig> {
+fn load(args: &ConfigArgs) -> Result<LoadedConfig> {
     let config = configuration(args)?;
     log_to_stderr("warn");
     materials(config)
@@ -239,7 +240,7 @@ fn classified(error: anyhow::Error) -> anyhow::Error {
 }
 
 impl Init {
-    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> Result<Exit> {
         if self.replace {
             self.consent.ask(REPLACE_CLUSTER).await?;
         }
@@ -265,7 +266,7 @@ impl Init {
 }
 
 impl Join {
-    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> Result<Exit> {
         if self.replace {
             self.consent.ask(REPLACE_STORE).await?;
         }
@@ -301,7 +302,7 @@ impl Join {
 }
 
 impl Remove {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let config = configuration(&self.config)?;
         self.consent.ask(REMOVE).await?;
         cluster::remove(&config, &self.name)
@@ -313,21 +314,21 @@ impl Remove {
 }
 
 impl Status {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let node = self.node.connect().await?;
         output.finish(&node.cluster_status().await?.shown())
     }
 }
 
 impl StepDown {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let node = self.node.connect().await?;
         output.finish(&node.step_down(self.to.as_deref()).await?.shown())
     }
 }
 
 impl Detach {
-    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(&self, materials: LoadedConfig, output: &mut Output) -> Result<Exit> {
         self.consent
             .ask(if self.force { FORCE_DETACH } else { DETACH })
             .await?;

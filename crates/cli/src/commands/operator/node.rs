@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::{Args, Subcommand};
 use interlock_admin::exit::{Exit, bad_input};
 use interlock_node::{Config, LoadedConfig};
@@ -84,7 +84,7 @@ fn reason(text: &str) -> Result<String, String> {
 }
 
 impl NodeCommand {
-    pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(crate) fn run(self, output: &mut Output) -> Result<Exit> {
         match self {
             Self::Run(run) => run.run(output),
             Self::Status(command) => block_on(command.run(output)),
@@ -99,7 +99,7 @@ impl NodeCommand {
 }
 
 impl Run {
-    fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    fn run(self, output: &mut Output) -> Result<Exit> {
         self.log.select_format()?;
         warn_of_misspelled_variables::<Config>(ConfigFile::Node);
         if self.check {
@@ -127,7 +127,7 @@ pub(super) fn warn_of_misspelled_variables<T: DeserializeOwned>(file: ConfigFile
 }
 
 /// Runs a node until SIGTERM or Ctrl-C.
-pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
+pub(super) fn serve(config: Config, start: Start) -> Result<Exit> {
     log_to_stderr("info");
     if !config.variables.is_empty() {
         tracing::info!(
@@ -179,7 +179,7 @@ pub(super) fn serve(config: Config, start: Start) -> anyhow::Result<Exit> {
 }
 
 /// Hardens this process, then reads the keys and the other files that the configuration names.
-pub(super) fn materials(config: Config) -> anyhow::Result<LoadedConfig> {
+pub(super) fn materials(config: Config) -> Result<LoadedConfig> {
     harden(config.allow_core_dumps)?;
     config
         .materials()

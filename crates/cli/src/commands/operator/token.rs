@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use anyhow::Result;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
@@ -163,7 +164,7 @@ pub(crate) struct Revoke {
 }
 
 impl TokenCommand {
-    pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(crate) async fn run(self, output: &mut Output) -> Result<Exit> {
         match self {
             Self::Create(create) => create.run(output).await,
             Self::List(list) => list.run(output).await,
@@ -174,7 +175,7 @@ impl TokenCommand {
 }
 
 impl Create {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let expires_at = times::at(self.expires, &self.node).await?.map(Moment::time);
         let request = v1::CreateTokenRequest {
             name: self.name,
@@ -223,7 +224,7 @@ async fn warn_of_second_identity(node: &Client, token: &v1::Token) {
 }
 
 impl List {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let node = self.node.connect().await?;
         output.finish(&Tokens {
             tokens: tokens(&node).await?,
@@ -237,7 +238,7 @@ async fn tokens(node: &Client) -> Result<Vec<TokenView>, Failure> {
 }
 
 impl Mark {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let Holder { backend, person } = self.holder;
         let request = v1::MarkTokenRequest {
             name: self.name,
@@ -256,7 +257,7 @@ impl Mark {
 }
 
 impl Revoke {
-    async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn run(self, output: &mut Output) -> Result<Exit> {
         let node = self.node.connect().await?;
         if self.consent.is_asked() {
             let tokens = tokens(&node).await?.into_iter();

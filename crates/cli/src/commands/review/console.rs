@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::read_text;
@@ -112,7 +112,7 @@ struct Listening<'a> {
 }
 
 impl Console {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> Result<Exit> {
         self.log.select_format()?;
         log_to_stderr("info");
         harden(false)?;
@@ -121,7 +121,7 @@ impl Console {
             .block_on(self.serve(output))
     }
 
-    async fn serve(self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn serve(self, output: &mut Output) -> Result<Exit> {
         let signals = stop_signal().context("cannot wait for signals")?;
         let client = connect_anonymously(self.node.clone())?;
         let node = client.address().to_string();
@@ -140,7 +140,7 @@ impl Console {
         Ok(Exit::Done)
     }
 
-    fn config(self) -> anyhow::Result<Config> {
+    fn config(self) -> Result<Config> {
         let transport = match self.tls_certificate.zip(self.tls_key) {
             Some((certificate, key)) => Transport::Tls { certificate, key },
             None if self.behind_proxy => Transport::Proxy,
@@ -158,7 +158,7 @@ impl Console {
 }
 
 impl Sso {
-    fn relying_party(self) -> anyhow::Result<Option<RelyingParty>> {
+    fn relying_party(self) -> Result<Option<RelyingParty>> {
         let Some((issuer, client_id)) = self.issuer.zip(self.client_id) else {
             return Ok(None);
         };

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use interlock_engine::ledger::rows::{
     ImportRow, LoanRow, QueuedItem, QueuedWrite, loss_awaiting_replay,
 };
-use interlock_engine::ledger::{Ledger, LedgerError, loan_key, row};
+use interlock_engine::ledger::{Ledger, Result, loan_key, row};
 use interlock_engine::replica::{deferred_updates, is_replaying};
 use interlock_wire::counter::call_request::Operation;
 use interlock_wire::counter::update::Action;
@@ -41,7 +41,7 @@ pub struct DeferredWrites {
 }
 
 impl ReplayState {
-    pub(crate) fn read(ledger: &dyn Ledger, cases: &[CaseIds]) -> Result<Self, LedgerError> {
+    pub(crate) fn read(ledger: &dyn Ledger, cases: &[CaseIds]) -> Result<Self> {
         let mut replay = Self::default();
         if !is_replaying(ledger)? {
             return Ok(replay);
@@ -100,12 +100,7 @@ impl ReplayState {
 }
 
 impl DeferredWrites {
-    fn add(
-        &mut self,
-        item: QueuedItem,
-        imports: &[ImportRow],
-        ledger: &dyn Ledger,
-    ) -> Result<(), LedgerError> {
+    fn add(&mut self, item: QueuedItem, imports: &[ImportRow], ledger: &dyn Ledger) -> Result<()> {
         let QueuedWrite::Update(queued) = &item.write else {
             return Ok(());
         };

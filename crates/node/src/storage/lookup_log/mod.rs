@@ -19,7 +19,7 @@ use interlock_wire::{ErrorReason, refusal_for_now};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
-use tonic::Status;
+use tonic::Result;
 
 pub use config::{LookupsConfig, RequiredField};
 pub use files::LogLine;
@@ -189,7 +189,7 @@ impl LookupLog {
         caller: &Caller,
         (purpose, consent): (String, String),
         subjects: impl Iterator<Item = Option<SubjectTag>>,
-    ) -> Result<PendingLookup, Status> {
+    ) -> Result<PendingLookup> {
         let log = &self.0;
         let answers: Vec<_> = subjects.map(|subject| (subject, 0)).collect();
         let permits = saturating_u32(answers.len());

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context as _, ensure};
+use anyhow::{Context as _, Result, ensure};
 use interlock_admin::clock::now;
 use interlock_client::{Client, Error, random_key, timestamp};
 use interlock_i18n::{Language, msg};
@@ -40,7 +40,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(language: Language, seed: u64, now: Time) -> anyhow::Result<Self> {
+    pub(super) fn new(language: Language, seed: u64, now: Time) -> Result<Self> {
         let today = jiff::Timestamp::from_microsecond(now.micros())?.in_tz(TIME_ZONE)?;
         let midnight = Time::from_micros(today.start_of_day()?.timestamp().as_microsecond());
         let midnight = midnight.context("the clock is out of range")?;
@@ -69,7 +69,7 @@ impl History {
         members: &Members,
         staff: &Staff,
         counter_clock: &SteppedClock,
-    ) -> anyhow::Result<()> {
+    ) -> Result<()> {
         let customers = self.people.iter().map(Person::customer).collect();
         members.clients[0]
             .call(&v1::AddCustomersRequest {
@@ -98,11 +98,7 @@ impl History {
         Ok(step(&members.clients, now(), written).await?)
     }
 
-    pub(super) async fn play_today(
-        &mut self,
-        members: &Members,
-        staff: &Staff,
-    ) -> anyhow::Result<()> {
+    pub(super) async fn play_today(&mut self, members: &Members, staff: &Staff) -> Result<()> {
         for (lender, batch) in self.batches(0) {
             self.play(members, staff, (lender, now()), &batch).await?;
         }
@@ -138,7 +134,7 @@ impl History {
         staff: &Staff,
         (lender, at): (usize, Time),
         batch: &Batch,
-    ) -> anyhow::Result<u64> {
+    ) -> Result<u64> {
         let backend = &members.clients[lender];
         let mut employee = backend.clone();
         if lender == staff.colleague.lender {
@@ -165,7 +161,7 @@ impl History {
         client: &Client,
         (lender, at): (usize, Time),
         batch: &Batch,
-    ) -> anyhow::Result<u64> {
+    ) -> Result<u64> {
         let report = |&(index, event): &(usize, Event)| {
             let Event::Loan(status, days_overdue) = event else {
                 return None;
@@ -223,7 +219,7 @@ impl History {
         lender: usize,
         index: usize,
         event: Event,
-    ) -> anyhow::Result<u64> {
+    ) -> Result<u64> {
         let person = &self.people[index];
         let flag_of = |lender| {
             self.flags
@@ -313,7 +309,7 @@ impl History {
         at: Time,
         index: usize,
         event: Event,
-    ) -> anyhow::Result<()> {
+    ) -> Result<()> {
         let person = &self.people[index];
         let borrower = Some(person.borrower());
         let why = self.reason(event);
@@ -362,7 +358,7 @@ impl History {
     }
 
     /// Has the reviewer approve the request for which `error` waits. Any other error is returned.
-    async fn approve(&self, client: &Client, staff: &Staff, error: Error) -> anyhow::Result<()> {
+    async fn approve(&self, client: &Client, staff: &Staff, error: Error) -> Result<()> {
         let request = v1::ApproveRequest {
             id: error.pending_approval().ok_or(error)?,
             why: msg!(demo_why_approve).text(self.language),

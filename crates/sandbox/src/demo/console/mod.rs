@@ -14,6 +14,7 @@ mod trickle;
 use std::convert::Infallible;
 use std::time::Duration;
 
+use anyhow::Result;
 use interlock_admin::clock::now;
 use interlock_i18n::{Language, msg};
 use interlock_node_transport::system::clock::{Clock, SteppedClock};
@@ -49,7 +50,7 @@ pub enum Progress<'a> {
 }
 
 /// Shows the progress.
-pub type Announce<'a> = dyn FnMut(Progress<'_>) -> anyhow::Result<()> + 'a;
+pub type Announce<'a> = dyn FnMut(Progress<'_>) -> Result<()> + 'a;
 
 /// Runs until `stop` completes.
 pub(super) async fn run(
@@ -57,7 +58,7 @@ pub(super) async fn run(
     seed: u64,
     mut stop: impl Future<Output = ()> + Unpin,
     announce: &mut Announce<'_>,
-) -> anyhow::Result<()> {
+) -> Result<()> {
     announce(Progress::Preparing)?;
 
     let mut history = History::new(language, seed, now())?;
@@ -99,7 +100,7 @@ async fn follow_system_clock(clock: &SteppedClock) -> Infallible {
 }
 
 /// Makes and discards the backups that Today would otherwise ask for.
-async fn back_up(members: &Members) -> anyhow::Result<()> {
+async fn back_up(members: &Members) -> Result<()> {
     for lender in &members.clients[..2] {
         let mut pieces = lender.stream(&v1::MakeBackupRequest {}).await?;
         while pieces.next().await?.is_some() {}
@@ -114,7 +115,7 @@ async fn serve(
     history: &History,
     language: Language,
     announce: &mut Announce<'_>,
-) -> anyhow::Result<Infallible> {
+) -> Result<Infallible> {
     let bind = async |lender| console::bind(&members.address(lender), Some(language)).await;
     let consoles = [bind(LENDERS[0]).await?, bind(LENDERS[1]).await?];
     let report = Report::new(staff, &consoles, history.people(), language);

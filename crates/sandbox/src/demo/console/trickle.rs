@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_client::Client;
 use interlock_wire::v1::{self, Reason, Severity, WithdrawCause};
 use tokio::time::sleep;
@@ -36,7 +36,7 @@ async fn cascade(
     members: &Members,
     person: &Person,
     (first, second): (usize, usize),
-) -> anyhow::Result<()> {
+) -> Result<()> {
     let first = &members.clients[first];
     let second = &members.clients[second];
     let arrears = raise(first, person, Severity::High).await?;
@@ -48,7 +48,7 @@ async fn cascade(
     withdraw(first, arrears).await
 }
 
-async fn raise(lender: &Client, person: &Person, severity: Severity) -> anyhow::Result<Vec<u8>> {
+async fn raise(lender: &Client, person: &Person, severity: Severity) -> Result<Vec<u8>> {
     let flag = drafts::flag(person.subject(), Reason::Overdue, severity, REFERENCE);
     let request = v1::RaiseFlagsRequest {
         flags: vec![flag],
@@ -62,7 +62,7 @@ async fn raise(lender: &Client, person: &Person, severity: Severity) -> anyhow::
         .context("no flag was raised")
 }
 
-async fn withdraw(lender: &Client, statement: Vec<u8>) -> anyhow::Result<()> {
+async fn withdraw(lender: &Client, statement: Vec<u8>) -> Result<()> {
     let cause = WithdrawCause::Repaid.into();
     lender
         .withdraw(v1::WithdrawRequest {

@@ -9,7 +9,7 @@ use hyper::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderValue};
 use tokio::time::{Instant, Sleep, sleep_until};
 use tokio_stream::Stream as _;
 use tonic::body::Body;
-use tonic::{Status, Streaming};
+use tonic::{Result, Status, Streaming};
 
 use super::error::{error_line, timed_out};
 
@@ -32,7 +32,7 @@ pub(super) fn json(text: impl Into<Bytes>) -> Response<Body> {
 ///
 /// # Errors
 /// When the call fails.
-pub(super) async fn json_answer(mut answers: Streaming<Vec<u8>>) -> Result<Response<Body>, Status> {
+pub(super) async fn json_answer(mut answers: Streaming<Vec<u8>>) -> Result<Response<Body>> {
     let answer = answers.message().await?;
     let answer = answer.ok_or_else(|| Status::internal("the method gave no answer"))?;
     // Its status comes after it.
@@ -73,7 +73,7 @@ impl HttpBody for JsonLines {
     fn poll_frame(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
-    ) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
+    ) -> Poll<Option<Result<Frame<Bytes>>>> {
         let Some(answers) = &mut self.answers else {
             return Poll::Ready(None);
         };

@@ -14,8 +14,8 @@ use interlock_node_transport::system::threads::run_blocking;
 use interlock_wire::{ErrorReason, refusal};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
-use tonic::Status;
 use tonic::body::Body;
+use tonic::{Result, Status};
 
 /// The largest body, before and after decompression: as much as gRPC accepts in a message.
 const MAX_BYTES: usize = 4 << 20;
@@ -56,8 +56,8 @@ impl RequestBody {
     /// When it is too large or too slow, breaks off, or is refused by `parser`.
     pub(super) async fn parse<T: Send + 'static>(
         self,
-        parser: impl FnOnce(&[u8]) -> Result<T, Status> + Send + 'static,
-    ) -> Result<T, Status> {
+        parser: impl FnOnce(&[u8]) -> Result<T> + Send + 'static,
+    ) -> Result<T> {
         let is_gzip = self.is_gzip;
         let body = self.read().await?;
         if !is_gzip && body.len() <= MAX_INLINE_BYTES {
@@ -76,7 +76,7 @@ impl RequestBody {
             .map_err(|error| Status::internal(error.to_string()))?
     }
 
-    async fn read(mut self) -> Result<Bytes, Status> {
+    async fn read(mut self) -> Result<Bytes> {
         // Reading tells a client that has sent `expect: 100-continue` to go ahead.
         self.comes_anyway = self.is_http_1;
         match timeout(TIMEOUT, Limited::new(&mut self.body, MAX_BYTES).collect()).await {
@@ -93,7 +93,7 @@ impl RequestBody {
     }
 }
 
-fn decompress(body: &[u8]) -> Result<Bytes, Status> {
+fn decompress(body: &[u8]) -> Result<Bytes> {
     let mut plain = Vec::new();
     MultiGzDecoder::new(body)
         .take(MAX_BYTES as u64 + 1)

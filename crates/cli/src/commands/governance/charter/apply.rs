@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::chain::Chain;
 use interlock_admin::charter::{
@@ -101,7 +102,7 @@ struct Applied {
 }
 
 impl Apply {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let (
             node,
             chain,
@@ -196,10 +197,10 @@ impl Apply {
     }
 
     /// Checks the files before it connects, and then adds what the node has.
-    async fn load(&self) -> anyhow::Result<(Client, Chain, SignedDraft)> {
+    async fn load(&self) -> Result<(Client, Chain, SignedDraft)> {
         let name = DraftName::read(&self.draft)?;
         let from_files = self.signatures.iter().map(|file| read_signature(file));
-        let from_files = from_files.collect::<anyhow::Result<_>>()?;
+        let from_files = from_files.collect::<Result<_>>()?;
         let node = self.node.connect().await?;
         let chain = Chain::fetch(&node).await?;
         let draft = SignedDraft::collect(&node, &chain, name, from_files, say).await?;
@@ -226,7 +227,7 @@ impl Apply {
         previous: &Charter,
         next: &Charter,
         signed: &[Signers; 2],
-    ) -> anyhow::Result<VoidCheck> {
+    ) -> Result<VoidCheck> {
         let report = |check: &VoidCheck| {
             let text = format!(
                 "version {} would void {}",
@@ -296,7 +297,7 @@ async fn send(
     node: &Client,
     charter: &Charter,
     signatures: &[CharterSignature],
-) -> anyhow::Result<Result<(), String>> {
+) -> Result<Result<(), String>> {
     let request = v1::ApplyCharterRequest {
         document: charter.text.clone().into_bytes(),
         signatures: signatures.iter().map(Into::into).collect(),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::chain::{Chain, CharterFile};
 use interlock_admin::charter::{
@@ -164,7 +165,7 @@ struct CommonChanges {
 }
 
 impl Propose {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let known = match &self.from {
             Some(file) => CharterFile::read(file)?,
             None => CharterFile::Chain(Chain::fetch(&self.node.connect().await?).await?),
@@ -175,7 +176,7 @@ impl Propose {
             .join
             .iter()
             .map(|file| JoinRequest::read(file, known.consortium()));
-        let requests = requests.collect::<anyhow::Result<Vec<_>>>()?;
+        let requests = requests.collect::<Result<Vec<_>>>()?;
         let charter = self.draft(&known, &requests).await?;
 
         let charters = known.charters();
@@ -228,11 +229,7 @@ impl Propose {
     }
 
     /// The next version, with the requested changes and these new members.
-    async fn draft(
-        &self,
-        known: &CharterFile,
-        requests: &[JoinRequest],
-    ) -> anyhow::Result<Charter> {
+    async fn draft(&self, known: &CharterFile, requests: &[JoinRequest]) -> Result<Charter> {
         let previous = known.newest();
         let mut next = NextDocument::after(previous)?;
 
@@ -314,7 +311,7 @@ impl Propose {
     }
 
     /// The last records that count of all feeds that end; those not given are asked of the node.
-    async fn ends(&self, previous: &Charter) -> anyhow::Result<BTreeMap<FeedId, LastHead>> {
+    async fn ends(&self, previous: &Charter) -> Result<BTreeMap<FeedId, LastHead>> {
         let mut ends = BTreeMap::new();
         let mut open = Vec::new();
         for end in &self.members.retire {
@@ -356,11 +353,7 @@ impl Propose {
 }
 
 impl MemberChanges {
-    fn apply(
-        &self,
-        next: &mut NextDocument,
-        ends: &BTreeMap<FeedId, LastHead>,
-    ) -> anyhow::Result<()> {
+    fn apply(&self, next: &mut NextDocument, ends: &BTreeMap<FeedId, LastHead>) -> Result<()> {
         for member in &self.add_member {
             next.add_member(member)?;
         }
@@ -424,7 +417,7 @@ impl MemberChanges {
 }
 
 impl CommonChanges {
-    fn apply(&self, known: &CharterFile, next: &mut NextDocument) -> anyhow::Result<()> {
+    fn apply(&self, known: &CharterFile, next: &mut NextDocument) -> Result<()> {
         if let Some(file) = &self.policy {
             let text = read_policy_text(file)?;
             // Read as a policy first: its errors have the lines of its own file.

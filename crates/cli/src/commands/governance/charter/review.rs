@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::chain::Chain;
 use interlock_admin::charter::schedule::warn_if_distant;
@@ -74,7 +75,7 @@ struct ReviewedDraft<'a> {
 }
 
 impl Review {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let Some(argument) = &self.draft else {
             return self.list(output).await;
         };
@@ -132,7 +133,7 @@ impl Review {
         })
     }
 
-    async fn list(&self, output: &mut Output) -> anyhow::Result<Exit> {
+    async fn list(&self, output: &mut Output) -> Result<Exit> {
         let node = self.node.connect().await?;
         let open = OpenDrafts::fetch(&node).await?;
         output.result(&open.shown())?;
@@ -149,7 +150,7 @@ impl Review {
     }
 
     /// An identical file is left as it is, so that the command can be repeated.
-    fn save(&self, draft: &Charter, chain: &Chain) -> anyhow::Result<()> {
+    fn save(&self, draft: &Charter, chain: &Chain) -> Result<()> {
         let Some(file) = &self.out else { return Ok(()) };
         let text = if self.plain {
             draft.text.clone()
@@ -209,10 +210,7 @@ fn warn_of_other_drafts(open: &OpenDrafts, draft: &Charter) {
 }
 
 /// Rebuilds each new member's request from the draft, so that voters need not trust the proposer's check.
-fn fingerprints(
-    chain: &Chain,
-    draft: &Charter,
-) -> anyhow::Result<BTreeMap<MemberId, Option<String>>> {
+fn fingerprints(chain: &Chain, draft: &Charter) -> Result<BTreeMap<MemberId, Option<String>>> {
     let document: toml::Table = draft.text.parse()?;
     let entries = document
         .get("member")

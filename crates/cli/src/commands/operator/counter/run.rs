@@ -1,6 +1,6 @@
 //! `interlock counter run`.
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use interlock_admin::exit::{Exit, bad_input};
 use interlock_counter::Counter;
@@ -37,7 +37,7 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> Result<Exit> {
         self.log.select_format()?;
         if self.check {
             // The database's pool needs a runtime, although it does not connect.
@@ -58,7 +58,7 @@ impl Run {
         Ok(Exit::Done)
     }
 
-    fn check_files(&self, output: &mut Output) -> anyhow::Result<Exit> {
+    fn check_files(&self, output: &mut Output) -> Result<Exit> {
         let (config, _) = self.counter.open()?;
         if let Some(warning) = config.retired_keys.warning() {
             say(&format!("warning: {warning}"));
@@ -70,7 +70,7 @@ impl Run {
         Ok(Exit::Done)
     }
 
-    async fn serve(self) -> anyhow::Result<()> {
+    async fn serve(self) -> Result<()> {
         let signals = stop_signal().context("cannot wait for signals")?;
         let config = self.counter.load()?;
         config.retired_keys.log();

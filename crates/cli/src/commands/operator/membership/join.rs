@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::membership::{Newcomer, NodeFiles, Step, read_chain};
@@ -58,7 +59,7 @@ impl Join {
         }
     }
 
-    pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(crate) fn run(self, output: &mut Output) -> Result<Exit> {
         let wait = self.wait;
         let files = match self.member.files() {
             Some(files) if files.exist()? => self.known(files)?,
@@ -83,7 +84,7 @@ impl Join {
     }
 
     /// The files of a node that is there already, with the given settings.
-    fn known(&self, files: NodeFiles) -> anyhow::Result<NodeFiles> {
+    fn known(&self, files: NodeFiles) -> Result<NodeFiles> {
         let Some(charter) = &self.charter else {
             self.member.update(&files)?;
             return Ok(files);
@@ -97,7 +98,7 @@ impl Join {
     }
 
     /// Makes the node's directory and the request.
-    fn begin(self) -> anyhow::Result<(NodeFiles, Step)> {
+    fn begin(self) -> Result<(NodeFiles, Step)> {
         let chain = match (&self.charter, self.member.files()) {
             (Some(file), _) => read_chain(file)?,
             (None, Some(files)) => {
@@ -131,7 +132,7 @@ async fn go_on(
     files: &NodeFiles,
     signer: Option<Arc<dyn Signer>>,
     wait: Option<Span>,
-) -> anyhow::Result<(Step, bool)> {
+) -> Result<(Step, bool)> {
     let until = wait.map(|wait| Instant::now() + duration(wait));
     let mut told = String::new();
     let mut progress_at = Instant::now();

@@ -4,6 +4,7 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::charter::QuotaLine;
 use interlock_admin::exit::{Failure, bad_input};
@@ -138,7 +139,7 @@ impl MemberArgs {
 
     /// Asks for what is missing, checks everything, and makes keys. `charter` is that of the consortium, if there
     /// is one.
-    pub(super) fn prepare(mut self, charter: Option<&Charter>) -> anyhow::Result<NewMember> {
+    pub(super) fn prepare(mut self, charter: Option<&Charter>) -> Result<NewMember> {
         if self.production {
             self.check_production()?;
             self.settings.metrics_listen.get_or_insert(METRICS);
@@ -204,7 +205,7 @@ impl MemberArgs {
     }
 
     /// The node's country and time zone. Asks for what is missing.
-    fn locale(&self) -> anyhow::Result<(Country, String)> {
+    fn locale(&self) -> Result<(Country, String)> {
         let country = match self.country {
             Some(country) => country,
             None => answer(
@@ -264,7 +265,7 @@ impl MemberArgs {
     }
 
     /// Applies the settings to an existing node, and refuses options that it would silently ignore.
-    pub(super) fn update(&self, files: &NodeFiles) -> anyhow::Result<()> {
+    pub(super) fn update(&self, files: &NodeFiles) -> Result<()> {
         let path = files.config();
         let config = Config::load(&path).map_err(bad_input)?;
         let only_new = |option: &str, step: &str| {
@@ -303,7 +304,7 @@ impl MemberArgs {
     }
 
     /// Reads the governance key and the recovery key.
-    fn public_keys(&self) -> anyhow::Result<(Option<PublicKey>, Option<PublicKey>)> {
+    fn public_keys(&self) -> Result<(Option<PublicKey>, Option<PublicKey>)> {
         let governance = self.governance_key.as_deref();
         let recovery = self.recovery_key.as_deref();
         let governance = governance.map(public_key::read).transpose()?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::{ArgGroup, Args};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::refusal::write_failure;
@@ -126,7 +126,7 @@ impl Planned {
 }
 
 impl Recall {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let (by, why) = self.person.fields(&self.write.node).await?;
         let from = times::at(self.from, &self.write.node).await?;
         let to = times::at(self.to, &self.write.node).await?;
@@ -173,7 +173,7 @@ async fn send(
     node: &Client,
     request: v1::RecallRequest,
     output: &mut Output,
-) -> anyhow::Result<RestoreCounts> {
+) -> Result<RestoreCounts> {
     let done = node.send_recall(request).await.map_err(write_failure)?;
     for written in [done.recall].iter().chain(&done.restored) {
         show_written(output, written)?;
@@ -190,7 +190,7 @@ async fn recall_and_restore(
     node: &Client,
     mut request: v1::RecallRequest,
     output: &mut Output,
-) -> anyhow::Result<Exit> {
+) -> Result<Exit> {
     let (preview, plan) = node.prepare_restore(&mut request).await?;
     let summary = &preview.summary;
     let key = request.idempotency_key.clone();

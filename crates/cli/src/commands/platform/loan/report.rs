@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::{Args, ValueEnum};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::times::LocalTime;
@@ -128,7 +128,7 @@ pub(super) struct Reported {
 }
 
 impl Report {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let mut request = v1::ReportLoansRequest {
             over_quota: self.over_quota as i32,
             ..Default::default()
@@ -164,7 +164,7 @@ impl Report {
         }
     }
 
-    async fn item(&self) -> anyhow::Result<v1::LoanReport> {
+    async fn item(&self) -> Result<v1::LoanReport> {
         let status = match self.status {
             Status::Current => v1::LoanStatus::Current,
             Status::Overdue => v1::LoanStatus::Overdue,
@@ -212,7 +212,7 @@ impl Reported {
         mut loan: String,
         dry_run: bool,
         response: v1::ReportLoansResponse,
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         let standing_flag = response
             .outcomes
             .first()
@@ -235,7 +235,7 @@ impl Reported {
     }
 
     /// Prints it, and returns its exit code.
-    pub(super) fn show(&self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn show(&self, output: &mut Output) -> Result<Exit> {
         output.result(self)?;
         output.flush()?;
         self.say_why();

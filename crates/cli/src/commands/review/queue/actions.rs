@@ -1,5 +1,6 @@
 //! Manual actions on one borrower: `interlock review confirm`, `refuse`, `exempt`, `override` and `lift`.
 
+use anyhow::Result;
 use clap::{Args, ValueEnum};
 use interlock_admin::exit::Exit;
 use interlock_client::view::ActView;
@@ -114,7 +115,7 @@ struct ActFields {
 }
 
 impl Answer {
-    pub(super) async fn confirm(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn confirm(self, output: &mut Output) -> Result<Exit> {
         let since = self.since().await?;
         let request = |ActFields {
                            subject,
@@ -135,7 +136,7 @@ impl Answer {
         self.act.send(output, request, Client::confirm).await
     }
 
-    pub(super) async fn refuse(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn refuse(self, output: &mut Output) -> Result<Exit> {
         let since = self.since().await?;
         let request = |ActFields {
                            subject,
@@ -156,14 +157,14 @@ impl Answer {
         self.act.send(output, request, Client::refuse).await
     }
 
-    async fn since(&self) -> anyhow::Result<Option<Timestamp>> {
+    async fn since(&self) -> Result<Option<Timestamp>> {
         let since = times::at(self.since, &self.act.node).await?;
         Ok(since.map(|it| timestamp(it.time())))
     }
 }
 
 impl Exempt {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let until = self.action.until().await?;
         let request = |ActFields {
                            subject,
@@ -186,7 +187,7 @@ impl Exempt {
 }
 
 impl Override {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let until = self.action.until().await?;
         let request = |ActFields {
                            subject,
@@ -212,7 +213,7 @@ impl Override {
 }
 
 impl Lift {
-    pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) async fn run(self, output: &mut Output) -> Result<Exit> {
         let request = |ActFields {
                            subject,
                            borrower,
@@ -233,7 +234,7 @@ impl Lift {
 }
 
 impl TemporaryAction {
-    async fn until(&self) -> anyhow::Result<Option<Timestamp>> {
+    async fn until(&self) -> Result<Option<Timestamp>> {
         let until = self.until.at(&self.act.node).await?;
         Ok(Some(timestamp(until.told("--until"))))
     }
@@ -246,7 +247,7 @@ impl ActArgs {
         output: &mut Output,
         request: impl FnOnce(ActFields) -> Q,
         call: impl AsyncFn(&Client, Q) -> Result<ActView, Error>,
-    ) -> anyhow::Result<Exit> {
+    ) -> Result<Exit> {
         let (subject, borrower) = Borrower::from(self.subject.required()?).into_tag_fields();
         let (by, why) = self.person.fields(&self.node).await?;
         let node = self.node.connect().await?;

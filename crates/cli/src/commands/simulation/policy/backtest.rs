@@ -7,7 +7,7 @@ use std::fmt;
 use std::io::{BufWriter, Cursor, Write as _};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::file::{read_bytes, read_evidence_text};
@@ -107,7 +107,7 @@ enum Source {
 struct Report(Summary);
 
 impl BacktestCommand {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> Result<Exit> {
         if let Some(path) = self.html.iter().chain(&self.rows).find(|it| it.exists()) {
             return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
         }
@@ -183,7 +183,7 @@ impl BacktestCommand {
         Ok(Exit::Done)
     }
 
-    fn write_files(&self, backtest: &Backtest<'_>, summary: &Summary) -> anyhow::Result<()> {
+    fn write_files(&self, backtest: &Backtest<'_>, summary: &Summary) -> Result<()> {
         if let Some(path) = &self.rows {
             let out = PrivateFile::create(path)?;
             let format = if self.spreadsheet {
@@ -220,7 +220,7 @@ impl BacktestCommand {
         }
     }
 
-    fn source(&self) -> anyhow::Result<Source> {
+    fn source(&self) -> Result<Source> {
         if let [file] = &self.evidence[..]
             && (!file.contains('=') || Path::new(file).exists())
         {
@@ -243,7 +243,7 @@ impl BacktestCommand {
         self.lists().map(|it| Source::Lists(Box::new(it)))
     }
 
-    fn lists(&self) -> anyhow::Result<MonthlyLists> {
+    fn lists(&self) -> Result<MonthlyLists> {
         let zone = self.zone()?;
         let node = NodeContext::without_counter(self.country, zone.clone());
         let mut reader = self.maps.reader(node, self.applied_measure)?;

@@ -4,6 +4,7 @@ use std::fmt;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
+use anyhow::Result;
 use clap::Args;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::counted;
@@ -121,7 +122,7 @@ struct Report {
 }
 
 impl Chaos {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> Result<Exit> {
         let shape = self.shape.shape();
         if shape.absent >= shape.members {
             return Err(Failure::bad_input("--absent must be less than --members").into());
@@ -171,7 +172,7 @@ impl Chaos {
     }
 
     /// Plays one trial, and tells all about it.
-    fn one(&self, trial: &Trial, output: &mut Output) -> anyhow::Result<Exit> {
+    fn one(&self, trial: &Trial, output: &mut Output) -> Result<Exit> {
         let trace = if self.trace.is_some() {
             Trace::in_words()
         } else {
@@ -205,7 +206,7 @@ impl Chaos {
     }
 
     /// Finds the fewest faults with which a trial fails, and tells them.
-    fn tell(&self, trial: &Trial, wrong: String, output: &mut Output) -> anyhow::Result<Exit> {
+    fn tell(&self, trial: &Trial, wrong: String, output: &mut Output) -> Result<Exit> {
         let (plan, wrong) = trial
             .shrink(&trial.plan())
             .unwrap_or_else(|| (Plan::default(), wrong));
@@ -220,7 +221,7 @@ impl Chaos {
         Ok(Exit::No)
     }
 
-    fn report(&self, tally: &Tally, output: &mut Output) -> anyhow::Result<Exit> {
+    fn report(&self, tally: &Tally, output: &mut Output) -> Result<Exit> {
         let report = Report::of(self.seeds, tally);
         let enough = self.shape.shape() == TrialShape::USUAL && self.seeds >= ENOUGH_SEEDS;
         let exit = if enough && !report.never.is_empty() {

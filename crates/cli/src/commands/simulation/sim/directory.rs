@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 #[cfg(not(feature = "parquet"))]
 use crate::exit::say_as_program;
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::exit::Failure;
 #[cfg(feature = "parquet")]
 use interlock_sim::cascade::output::write_parquet;
@@ -53,7 +53,7 @@ impl Directory {
     ///
     /// # Errors
     /// Where it has results already.
-    pub(super) fn create(path: &Path, scenario: &Scenario, keys: &[&str]) -> anyhow::Result<Self> {
+    pub(super) fn create(path: &Path, scenario: &Scenario, keys: &[&str]) -> Result<Self> {
         check_unused(path)?;
         fs::create_dir_all(path).with_context(|| format!("cannot create {}", path.display()))?;
         let mut rows = open(path, ROWS)?;
@@ -83,7 +83,7 @@ impl Directory {
     }
 
     /// Writes a run.
-    pub(super) fn take(&mut self, scenario: &Scenario, run: &Run, row: &Row) -> anyhow::Result<()> {
+    pub(super) fn take(&mut self, scenario: &Scenario, run: &Run, row: &Row) -> Result<()> {
         write_rows(std::slice::from_ref(row), &mut self.rows)?;
         for (file, write) in &mut self.details {
             write(scenario, run, file)?;
@@ -97,7 +97,7 @@ impl Directory {
     }
 
     /// Ends the files.
-    pub(super) fn finish(mut self, keys: &[&str], rows: &[Row]) -> anyhow::Result<()> {
+    pub(super) fn finish(mut self, keys: &[&str], rows: &[Row]) -> Result<()> {
         self.rows.flush()?;
         for (file, _) in &mut self.details {
             file.flush()?;
@@ -117,7 +117,7 @@ pub(super) fn check_unused(path: &Path) -> Result<(), Failure> {
 
 /// Writes the rows as Parquet.
 #[cfg(feature = "parquet")]
-pub(super) fn parquet(directory: &Path, keys: &[&str], rows: &[Row]) -> anyhow::Result<()> {
+pub(super) fn parquet(directory: &Path, keys: &[&str], rows: &[Row]) -> Result<()> {
     let mut file = open(directory, PARQUET)?;
     write_parquet(keys, rows, &mut file)?;
     file.flush()?;
@@ -127,7 +127,7 @@ pub(super) fn parquet(directory: &Path, keys: &[&str], rows: &[Row]) -> anyhow::
 /// Says that this build leaves the file out; the same rows are in the CSV file.
 #[cfg(not(feature = "parquet"))]
 #[expect(clippy::unnecessary_wraps, reason = "with the feature it can fail")]
-pub(super) fn parquet(_: &Path, _: &[&str], _: &[Row]) -> anyhow::Result<()> {
+pub(super) fn parquet(_: &Path, _: &[&str], _: &[Row]) -> Result<()> {
     say_as_program(&format!(
         "{PARQUET} is left out, {ROWS} has the same rows; to have it, build with \
          `cargo build --release -p interlock-cli --features parquet`"
@@ -135,7 +135,7 @@ pub(super) fn parquet(_: &Path, _: &[&str], _: &[Row]) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn open(directory: &Path, name: &str) -> anyhow::Result<BufWriter<File>> {
+fn open(directory: &Path, name: &str) -> Result<BufWriter<File>> {
     let path = directory.join(name);
     let file = File::create(&path).with_context(|| format!("cannot create {}", path.display()))?;
     Ok(BufWriter::new(file))

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf, absolute};
 use std::time::Duration;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use interlock_admin::exit::{Exit, Failure};
@@ -90,7 +90,7 @@ struct Variant {
 }
 
 impl SimRun {
-    pub(super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(super) fn run(self, output: &mut Output) -> Result<Exit> {
         if let Some(path) = self.html.as_ref().filter(|it| it.exists()) {
             return Err(Failure::bad_input(format!("{} already exists", path.display())).into());
         }
@@ -117,7 +117,7 @@ impl SimRun {
         let results = variants
             .into_iter()
             .map(|variant| self.simulate(variant, &bar));
-        let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<anyhow::Result<_>>()?;
+        let (reports, outcomes): (Vec<_>, Vec<_>) = results.collect::<Result<_>>()?;
         bar.finish_and_clear();
 
         let language = self.lang.unwrap_or_else(language::of_environment);
@@ -179,7 +179,7 @@ impl SimRun {
     }
 
     /// Reads every input, so that no mistake shows only after some runs.
-    fn variants(&self) -> anyhow::Result<Vec<Variant>> {
+    fn variants(&self) -> Result<Vec<Variant>> {
         let count = self.policies.len();
         if count > MAX_COMPARED {
             return Err(Failure::usage(format!(
@@ -238,7 +238,7 @@ impl SimRun {
     }
 
     /// Those of `--policy`, or else those that the scenario compares, or else its own.
-    fn policies(&self, source: &Source) -> anyhow::Result<Vec<NamedPolicy>> {
+    fn policies(&self, source: &Source) -> Result<Vec<NamedPolicy>> {
         if !self.policies.is_empty() {
             let find = |name: &String| Ok((Some(name.clone()), Replacement::find(name)?));
             return self.policies.iter().map(find).collect();
@@ -256,7 +256,7 @@ impl SimRun {
         Ok(compared.into_iter().map(named).collect())
     }
 
-    fn simulate(&self, variant: Variant, bar: &ProgressBar) -> anyhow::Result<(Report, Outcome)> {
+    fn simulate(&self, variant: Variant, bar: &ProgressBar) -> Result<(Report, Outcome)> {
         let Variant {
             name,
             plain,

@@ -4,7 +4,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::Write as _;
 use std::path::Path;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::exit::Failure;
 use interlock_trials::trial::{Outcome, State, Tally, Trial, TrialShape};
 use itertools::Itertools as _;
@@ -50,7 +50,7 @@ impl Rows {
     ///
     /// # Errors
     /// Where it has other trials, or cannot be written.
-    pub(super) fn open(out: &Path, shape: TrialShape, from: u64) -> anyhow::Result<Self> {
+    pub(super) fn open(out: &Path, shape: TrialShape, from: u64) -> Result<Self> {
         let TrialShape {
             members,
             absent,
@@ -97,7 +97,7 @@ impl Rows {
         Self::go_on(&path, &header)
     }
 
-    fn go_on(path: &Path, rows: &str) -> anyhow::Result<Self> {
+    fn go_on(path: &Path, rows: &str) -> Result<Self> {
         // A row that was being written when the trials were stopped is written again.
         let whole = rows.rfind('\n').map_or(0, |end| end + 1);
         let mut tally = Tally::default();
@@ -119,7 +119,7 @@ impl Rows {
     ///
     /// # Errors
     /// Where it cannot be written.
-    pub(super) fn write(&mut self, trial: &Trial, outcome: &Outcome) -> anyhow::Result<()> {
+    pub(super) fn write(&mut self, trial: &Trial, outcome: &Outcome) -> Result<()> {
         let trace = &outcome.trace;
 
         let row = format!(
@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_large_file_of_rows_is_resumed() -> anyhow::Result<()> {
+    fn a_large_file_of_rows_is_resumed() -> Result<()> {
         let directory = tempfile::tempdir()?;
         let open = || {
             let lasts = interlock_record::Span::from_secs(600);

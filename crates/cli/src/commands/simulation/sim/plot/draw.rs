@@ -5,7 +5,7 @@ use std::fs::{self, DirEntry, File};
 use std::io::{BufReader, ErrorKind};
 use std::path::Path;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_sim::cascade::output::{Row, read_rows};
 use interlock_sim::cascade::{Point, Topic, points};
@@ -19,7 +19,7 @@ use crate::commands::simulation::sim::directory::{DAILY, LAGS, LENT, ROWS, SHARI
 use crate::commands::simulation::sim::manifest::Manifest;
 use crate::output::Output;
 
-fn read_series(path: &Path) -> anyhow::Result<String> {
+fn read_series(path: &Path) -> Result<String> {
     match interlock_files::read_to_string_within(path, interlock_tables::MAX_BYTES) {
         Err(error)
             if matches!(
@@ -49,7 +49,7 @@ impl fmt::Display for Drawn {
 }
 
 impl Plot {
-    pub(in super::super) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+    pub(in super::super) fn run(self, output: &mut Output) -> Result<Exit> {
         let mut drawn = Drawn::default();
         let rows = self.rows(ROWS)?;
         let points = points(&rows);
@@ -92,7 +92,7 @@ impl Plot {
             .map_err(|error| Failure::bad_input(format!("{}: {error}", rows.display())))
     }
 
-    fn sweep(&self, topic: Topic, mut grid: Vec<Point>, drawn: &mut Drawn) -> anyhow::Result<()> {
+    fn sweep(&self, topic: Topic, mut grid: Vec<Point>, drawn: &mut Drawn) -> Result<()> {
         let stored = Manifest::read(&self.directory)?.and_then(|it| it.trade_off);
         // Sweeps of 0.6.0 and earlier may have stored none.
         let default = stored.unwrap_or_else(|| TradeOff::basic(topic));
@@ -113,12 +113,7 @@ impl Plot {
         self.picture("frontier.svg", svg, drawn)
     }
 
-    fn picture(
-        &self,
-        name: &str,
-        svg: Result<String, PlotError>,
-        drawn: &mut Drawn,
-    ) -> anyhow::Result<()> {
+    fn picture(&self, name: &str, svg: Result<String, PlotError>, drawn: &mut Drawn) -> Result<()> {
         let path: &Path = &self.directory.join(name);
         match svg {
             Ok(svg) => {

@@ -5,7 +5,7 @@ use std::io::{self, Read as _};
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
-use anyhow::Context as _;
+use anyhow::{Context as _, Result};
 use interlock_admin::exit::Failure;
 use interlock_record::saturating_usize;
 use interlock_sim::cascade::output::{Row, read_rows, write_header, write_rows};
@@ -46,7 +46,7 @@ impl SweepFiles {
         manifest: &Manifest,
         scenario: &Scenario,
         keys: &[&str],
-    ) -> anyhow::Result<Self> {
+    ) -> Result<Self> {
         prepare(out, manifest)?;
         let open = |name: &str, columns: &[&Column]| {
             let path = out.join(name);
@@ -79,7 +79,7 @@ impl SweepFiles {
     }
 
     /// Appends the next run to the files that lack it.
-    pub(super) fn add(&mut self, rows: SweepRows) -> anyhow::Result<()> {
+    pub(super) fn add(&mut self, rows: SweepRows) -> Result<()> {
         let index = self.done();
         self.main.add(index, rows.sharing.clone())?;
         self.sharing.add(index, rows.sharing)?;
@@ -90,7 +90,7 @@ impl SweepFiles {
 }
 
 impl RowFile {
-    fn open(path: &Path, columns: &[&Column], keys: &[&str]) -> anyhow::Result<Self> {
+    fn open(path: &Path, columns: &[&Column], keys: &[&str]) -> Result<Self> {
         let mut file = OpenOptions::new()
             .read(true)
             .append(true)
@@ -114,7 +114,7 @@ impl RowFile {
         })
     }
 
-    fn add(&mut self, index: usize, mut row: Row) -> anyhow::Result<()> {
+    fn add(&mut self, index: usize, mut row: Row) -> Result<()> {
         if index == self.rows.len() {
             row.columns.truncate(self.column_count);
             row.values.truncate(self.column_count);
@@ -141,7 +141,7 @@ fn end_of_last_line(file: &File) -> io::Result<u64> {
 }
 
 /// Writes the manifest, unless the directory has the results of other inputs.
-fn prepare(out: &Path, manifest: &Manifest) -> anyhow::Result<()> {
+fn prepare(out: &Path, manifest: &Manifest) -> Result<()> {
     let Some(earlier) = Manifest::read(out)? else {
         check_unused(out)?;
         fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;

@@ -280,7 +280,7 @@ async fn what_was_to_be_destroyed_is_destroyed_after_a_restart() {
         row.record = record.signed().encode();
         let mut draft = Draft::new(&store);
         draft.put(number_key(1), &row);
-        draft.remove(Column::Evidence, tag(1).0.to_vec());
+        draft.remove(Column::Evidence, tag(1).0);
         draft.remove(
             Column::Targets,
             target_key(statement_id(&record.id(), 0), 1, 0),

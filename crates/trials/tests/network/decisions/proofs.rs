@@ -537,7 +537,7 @@ fn a_store_that_was_tampered_with_is_found_out() {
     let scope = kept.consortium.as_mut().expect("decided");
     scope.transitions.truncate(1);
     let mut draft = Draft::new(&ledger);
-    draft.put(subject.as_bytes().to_vec(), &kept);
+    draft.put(subject.0, &kept);
     let changes = draft.into_changes();
     ledger.commit(&changes);
     let first = Charter::clone(&network.consortium().charter);

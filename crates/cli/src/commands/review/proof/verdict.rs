@@ -230,7 +230,6 @@ fn says(statement: &Statement) -> String {
 
 /// A flag that means something, with its account.
 fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedFlag {
-    let percent = |value: u64| saturating_u32(value);
     let factors = account.factors;
     WeighedFlag(FlagView {
         statement: said.id.to_string(),
@@ -239,7 +238,7 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedF
         id_type: flag.id_type.into(),
         reason: flag.reason.into(),
         severity: flag.severity.into(),
-        confidence: percent(factors.confidence),
+        confidence: saturating_u32(factors.confidence),
         applied_measure: flag.applied_measure.into(),
         time: Some(said.position.time),
         observed_at: Some(flag.observed_at),
@@ -247,9 +246,9 @@ fn weighed(said: &BundleStatement, flag: &Flag, account: &FlagScore) -> WeighedF
         cured_at: None,
         standing: v1::Standing::from(account.standing).into(),
         base: factors.base,
-        trust: percent(factors.trust),
-        decay: percent(factors.decay),
-        cured: percent(factors.cured),
+        trust: saturating_u32(factors.trust),
+        decay: saturating_u32(factors.decay),
+        cured: saturating_u32(factors.cured),
         points: account.points,
         supports: account.supports.into(),
         case_ref: flag.case_ref.clone().unwrap_or_default(),

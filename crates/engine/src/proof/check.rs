@@ -367,9 +367,7 @@ fn statements(
                 if matches!(decoded, Statement::Erase(_)) {
                     return Err(VerifyError::at(place, "a bundle cannot contain an erasure"));
                 }
-                if !matches!(decoded, Statement::Activity(_))
-                    && decoded.subject().is_some_and(|about| about != subject)
-                {
+                if decoded.subject().is_some_and(|about| about != subject) {
                     return Err(VerifyError::at(place, "it is about somebody else"));
                 }
 

@@ -7,8 +7,9 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use interlock_record::{
-    FeedHead, FeedId, FeedNumber, Flag, IdType, Measure, Reason, SealContext, Seen, SeenHead,
-    Severity, SigningKey, TAG_SCHEME, VerifiedRecord, hex, seal as seal_record,
+    Activity, ActivityKind, FeedHead, FeedId, FeedNumber, Flag, IdType, Measure, Reason,
+    SealContext, Seen, SeenHead, Severity, SigningKey, TAG_SCHEME, VerifiedRecord, hex,
+    seal as seal_record,
 };
 use interlock_rules::charter::{Charter, Charters};
 use prost::Message as _;
@@ -99,7 +100,11 @@ struct World {
 
 impl World {
     fn new() -> Self {
-        let charter = Charter::parse("c.toml", &charter_text(3)).expect("no mistake");
+        Self::under(&charter_text(3))
+    }
+
+    fn under(charter: &str) -> Self {
+        let charter = Charter::parse("c.toml", charter).expect("no mistake");
         let ledger = MemoryLedger::default();
         let first = charter.clone();
         let opening = ReplicaConfig {
@@ -212,6 +217,34 @@ fn a_lock_is_proven_with_all_that_was_said() {
             .sum::<u64>(),
         100
     );
+}
+
+#[test]
+fn one_persons_applications_prove_nothing_about_another() {
+    let charter = charter_text(3)
+        .replace("rules = 1", "rules = 2")
+        .replace("[policy]\nversion = 1", "[policy]\nversion = 2");
+    let rule =
+        "[[policy.activity]]\nkind = 'APPLIED'\nwithin = '7d'\nlenders = 2\nmeasure = 'REVIEW'";
+    let mut world = World::under(&(charter + rule));
+    for by in [1, 2] {
+        let application = Statement::Activity(Activity {
+            subject: SUBJECT,
+            id_type: IdType::IdNumber,
+            kind: ActivityKind::Applied,
+            observed_at: at(1),
+            case_ref: None,
+            journey: None,
+        });
+        world.say(by, at(1), &[application]);
+    }
+
+    let file = world.bundle();
+    let verdict = verify(&file, None).expect("it verifies");
+    assert_eq!(verdict.decided.effective_now, Measure::Review);
+
+    let error = tampered(&file, |it| it.subject = vec![8; 32]).expect_err("it is refused");
+    assert!(error.to_string().contains("somebody else"), "{error}");
 }
 
 #[test]

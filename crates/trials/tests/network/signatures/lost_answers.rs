@@ -312,6 +312,24 @@ fn what_was_asked_for_is_asked_for_again_after_a_crash() {
 }
 
 #[test]
+fn the_unknown_cases_of_a_request_outlive_a_crash_before_it_is_signed() {
+    let (mut lone, strict) = lone();
+    comes(&strict, &[Way::Lost]);
+    let request = || {
+        let key = IdempotencyKey {
+            unknown: vec![1],
+            ..IdempotencyKey::new("k".into(), Digest([1; 32]))
+        };
+        vec![Input::publish(1, drafts(flags(1)), Some(key))]
+    };
+    assert!(answer(&lone.step(at(1), request()), 1).is_err());
+
+    start(&mut lone, &strict);
+    let done = answer(&lone.step(at(2), request()), 1).expect("it is done");
+    assert_eq!((done.repeated, done.unknown), (Repeated::Yes, vec![1]));
+}
+
+#[test]
 fn the_case_number_of_a_flag_outlives_a_crash_before_it_is_signed() {
     for is_restarted in [false, true] {
         let policy = activities::policy();

@@ -275,10 +275,11 @@ impl Publisher {
                 number,
                 statements: usize::try_from(caller.statements).ok()?,
                 request: caller.request.and_then(|request| {
-                    Some(IdempotencyKey::new(
-                        request.key,
-                        Digest::from_slice(&request.digest)?,
-                    ))
+                    let digest = Digest::from_slice(&request.digest)?;
+                    Some(IdempotencyKey {
+                        unknown: request.unknown,
+                        ..IdempotencyKey::new(request.key, digest)
+                    })
                 }),
                 skipped: caller
                     .skipped

@@ -123,6 +123,12 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
     );
     assert_eq!(report["limitations"], json!(["SHARED_IDENTIFIER"]));
 
+    // Parsing hides a key that an object has twice.
+    let raw = text(acme, &format!("report person {ANN} -o json"));
+    let parsed: serde_json::Value = serde_json::from_str(&raw).expect("one document");
+    let keys = |json: &str| json.matches("\":").count();
+    assert_eq!(keys(&raw), keys(&parsed.to_string()), "{raw}");
+
     let pages =
         ["en", "zh"].map(|lang| text(acme, &format!("report person --customer C-1 --lang {lang}")));
     for page in &pages {

@@ -180,7 +180,12 @@ impl From<v1::RecordedActivity> for Activity {
 impl From<v1::PersonAction> for Action {
     fn from(action: v1::PersonAction) -> Self {
         Self {
-            entry: action.entry.unwrap_or_default().into(),
+            // Both are flattened into one JSON object, which must not have a key twice.
+            entry: AuditView {
+                measure: None,
+                until: None,
+                ..action.entry.unwrap_or_default().into()
+            },
             measure: action.measure.map(Term::from_wire),
             until: time(action.until),
         }

@@ -134,7 +134,12 @@ async fn a_restored_node_does_no_harm_and_still_resends_its_reported_loans() {
         report(rig.node(0), who, "CURRENT");
     }
     // This advances the cursor, by which the restored node notices the loss.
-    rig.node(0).ask("activity switch").success();
+    let switched = rig.node(0).ask("activity switch");
+    assert!(
+        !switched.stderr.contains("already switched"),
+        "{switched:?}"
+    );
+    switched.success();
     let backup = back_up(rig.node(0), "backup");
     let before_erasure = now();
     report(rig.node(0), 2, "SETTLED");

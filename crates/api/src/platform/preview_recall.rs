@@ -172,7 +172,8 @@ async fn restored(context: &ReadContext, flags: Vec<v1::FlagDraft>) -> Result<Ve
         over_quota: v1::OverQuota::Refuse.into(),
         ..Default::default()
     };
-    let mut drafts = context.read_flags(&mut request, false).await?.1.statements;
+    let (_, flags) = context.read_flags(&mut request, false).await?;
+    let mut drafts = flags.statements;
     for draft in &mut drafts {
         draft.terms.source = DraftSource::Node;
     }

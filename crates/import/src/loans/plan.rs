@@ -438,12 +438,12 @@ impl Plan {
             let item = self.items.get(queued.id);
             let loan = self.items.key(queued.id);
             let before = standing.level(loan);
-            let after = Some((queued.severity.0, item.data.applied_measure.map_or(0, wire)));
+            let after = (queued.severity.0, item.data.applied_measure.map_or(0, wire));
 
-            if queued.replaces_flag && after < before {
+            if queued.replaces_flag && before.is_some_and(|it| after < it) {
                 queued.turn = Turn::Easing;
             }
-            if queued.class == Class::Renewal && queued.flags > 0 && after != before {
+            if queued.class == Class::Renewal && queued.flags > 0 && before != Some(after) {
                 queued.class = Class::Change;
             }
 
@@ -512,7 +512,10 @@ impl Plan {
                 let others = node_cause_without(&remarks, DiagnosticCode::LoanBorrowerChanged);
                 (RowOutcome::Applied, cause!(BorrowerChanged).and(&others))
             }
-            _ if why.is_none() => return self.input.rows.confirm(row),
+            _ if why.is_none() => {
+                self.input.rows.confirm(row);
+                return;
+            }
             _ => (RowOutcome::Applied, why),
         };
         self.set(id, fate, &cause);

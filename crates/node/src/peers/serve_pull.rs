@@ -67,7 +67,11 @@ async fn send_chunks<T: Message + 'static>(
             return Ok(());
         };
         let next;
-        (next, next_chunk) = run_blocking(move || (next_chunk(), next_chunk)).await?;
+        (next, next_chunk) = run_blocking(move || {
+            let next = next_chunk();
+            (next, next_chunk)
+        })
+        .await?;
         let Some(chunk) = next? else { return Ok(()) };
         transfer.transferred(chunk.encoded_len());
         room.send(Ok(chunk));

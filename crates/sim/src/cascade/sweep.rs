@@ -122,7 +122,9 @@ fn split(text: &str) -> Vec<&str> {
 /// The numbers of a range, each with its unit.
 fn range(text: &str) -> Option<Vec<String>> {
     let [from, to, step] = text.split(':').map(number).collect_array()?;
-    let [(from, unit), (to, to_unit), (step, step_unit)] = [from?, to?, step?];
+    let (from, unit) = from?;
+    let (to, to_unit) = to?;
+    let (step, step_unit) = step?;
 
     let count = to.checked_sub(from)?.checked_div(step)?;
     let is_valid = unit == to_unit && unit == step_unit && count < MAX_POINTS as u64;

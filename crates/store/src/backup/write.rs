@@ -170,7 +170,11 @@ impl Backup<'_> {
             for (index, entry) in (0..).zip(&record.signed().body) {
                 // A statement whose key was destroyed counts as erased, even if its content is
                 // still in the store.
-                let content_key = content(entry).and_then(|_| keys.next()?);
+                let content_key = if content(entry).is_some() {
+                    keys.next().flatten()
+                } else {
+                    None
+                };
                 let sealed = content_key
                     .and_then(|key| seal(&key, statement_id(&record.id(), index), entry));
 

@@ -23,7 +23,12 @@ pub(super) fn check_start(path: &Path, output: &mut Output) -> anyhow::Result<Ex
         say(&format!("note: {note}"));
     }
 
-    let (Some(config), []) = (check.config, &check.faults[..]) else {
+    let config = if check.faults.is_empty() {
+        check.config
+    } else {
+        None
+    };
+    let Some(config) = config else {
         // The doctor has remedies for the files that the configuration names.
         if check.has_file_faults {
             say_as_program(&format!(

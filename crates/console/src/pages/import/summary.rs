@@ -261,11 +261,13 @@ impl Summary {
         if let Some(flags) = plan.quota_to_propose() {
             self.warnings.push((msg!(ui_import_slow, flags), None));
         }
-        if let count @ 1.. = plan.not_in_effect {
+        if plan.not_in_effect > 0 {
+            let count = plan.not_in_effect;
             self.warnings
                 .push((msg!(ui_import_not_in_effect, count), None));
         }
-        if let count @ 1.. = plan.withheld() {
+        if plan.withheld() > 0 {
+            let count = plan.withheld();
             self.warnings.push((msg!(ui_import_withheld, count), None));
         }
         if let Some(list) = &plan.list {
@@ -311,7 +313,8 @@ impl Summary {
         self.is_empty = plan.is_empty();
         self.measures = Some(plan.measures.clone());
 
-        if let count @ 1.. = changes.not_removed {
+        if changes.not_removed > 0 {
+            let count = changes.not_removed;
             self.warnings
                 .push((msg!(ui_import_not_removed, count), None));
         }

@@ -358,7 +358,8 @@ fn set_membership(
     if member.is_none() {
         // The entry that ended a measure names only the tag. A follower that has yet to read it
         // would no longer find the customer there, and would keep the measure.
-        if was && (applied != Measure::None || old.applied_since.is_some()) {
+        let had_measure = applied != Measure::None || old.applied_since.is_some();
+        if was && had_measure {
             journal(subject, (reference, false, applied), work);
         }
         return decisions.redecide(subject, &feeds.charters, &feeds.heads, work);
@@ -374,7 +375,7 @@ fn set_membership(
     Ok(())
 }
 
-/// Journals that a customer has gained a measure by being added, or lost it by being removed.
+/// Journals that a customer was added or removed, with the measure at that time.
 fn journal(
     subject: SubjectTag,
     (reference, is_added, measure): (&str, bool, Measure),

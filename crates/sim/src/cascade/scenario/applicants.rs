@@ -240,7 +240,7 @@ pub(super) fn everybody(item: &Item<'_>, groups: &[Applicants]) -> Read<Borrower
     let all: u64 = groups.iter().map(|group| u64::from(group.count)).sum();
     let count = u32::try_from(all)
         .ok()
-        .filter(|_| (1..=MAX_BORROWERS).contains(&all));
+        .filter(|count| (1..=MAX_BORROWERS).contains(&u64::from(*count)));
     let count = count.ok_or_else(|| {
         item.error(format!(
             "expected 1 to {MAX_BORROWERS} people in all, got {all}"

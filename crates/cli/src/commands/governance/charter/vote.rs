@@ -165,7 +165,10 @@ impl Vote {
 
 /// Whether the draft replaces the key that signed, and its own quorum still needs the new one.
 fn lacks_new_key(draft: &OpenDraft, signature: &CharterSignature) -> bool {
-    let (Ok(charter), Some(quorum)) = (draft.charter(), draft.signed.last()) else {
+    let Ok(charter) = draft.charter() else {
+        return false;
+    };
+    let Some(quorum) = draft.signed.last() else {
         return false;
     };
 

@@ -100,7 +100,12 @@ impl Dispute {
 
 impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (1.., Some(deadline)) = (self.disputed, self.deadline) else {
+        let deadline = if self.disputed > 0 {
+            self.deadline
+        } else {
+            None
+        };
+        let Some(deadline) = deadline else {
             return f.write_str("no application or running loan is left to dispute. For the arrears of a loan that has ended, dispute its flag");
         };
         if self.over_limit == self.disputed {

@@ -239,6 +239,7 @@ impl fmt::Display for Report {
                 }
                 _ => {}
             }
+            // The name and six figures. The runs and the unit follow.
             cells.resize(numbers.len(), NO_VALUE.to_owned());
             cells.push(report.runs.to_string());
             cells.push(report.unit.to_owned());

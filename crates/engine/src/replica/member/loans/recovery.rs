@@ -254,8 +254,10 @@ impl EvidenceReader<'_> {
         self,
         import: &ImportRow,
     ) -> Result<[Option<LoanCaveat>; 2]> {
-        let Some(((feed, returned), as_of)) = self.returned()?.zip(import.file.as_of.map(time))
-        else {
+        let Some((feed, returned)) = self.returned()? else {
+            return Ok([None; 2]);
+        };
+        let Some(as_of) = import.file.as_of.map(time) else {
             return Ok([None; 2]);
         };
 

@@ -134,6 +134,27 @@ async fn rows_without_a_preview_pass_the_same_guards() {
 }
 
 #[tokio::test]
+async fn monthly_and_past_lists_need_no_preview_of_their_punctual_loans() {
+    let consortium = with_counter().await;
+    let node = &consortium.nodes[0];
+    let rest = current_loans(3..1_200);
+    nightly(node, 40, "", &format!("L-2,#2,0,@300\n{rest}")).success();
+
+    // L-2 would move to another person, and L-1 is in arrears.
+    let list = format!("L-1,#1,65,@300\nL-2,#2000,0,@300\n{rest}");
+    for (days_ago, options) in [(10, ""), (70, " --backfill")] {
+        let plan = nightly(node, days_ago, &format!("{options} --dry-run"), &list);
+        let result = nightly(node, days_ago, options, &list);
+        assert_eq!(rows(&plan).1, [1_198, 0, 0, 1], "{plan:?}");
+        assert_eq!(rows(&result).1, rows(&plan).1, "{result:?}");
+
+        // The import had started before L-2 was previewed.
+        let imports = node.ask("imports list").success();
+        assert_eq!(imports["imports"][0]["file"]["items"], 1_199, "{imports}");
+    }
+}
+
+#[tokio::test]
 async fn a_list_under_a_wrong_name_strands_no_loan_silently_and_can_be_undone() {
     let consortium = with_counter().await;
     let node = &consortium.nodes[0];

@@ -94,7 +94,7 @@ impl LoanList {
         ids.retain(|id| plan.fate(*id) == RowOutcome::Applied);
         let listed = ids.len();
         let may_ease = plan.input.mapping.check_easing(plan.input.name());
-        if is_unattended && may_ease.is_ok() && !(lacks_flags || backfill || correction) {
+        if is_unattended && may_ease.is_ok() && !(lacks_flags || correction) {
             plan.set_aside_routine(node, &mut ids, &standing).await?;
         }
         let superseded = plan.preview(node, &ids, now, progress).await?;

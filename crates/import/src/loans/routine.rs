@@ -1,7 +1,7 @@
-//! Spares a nightly list most of its preview, if nobody reads the plan.
+//! Spares a list most of its preview, if nobody reads the plan.
 //!
 //! A current loan of a borrower without arrears or flags is nearly always *routine*: its report only repeats
-//! the last one. Such reports are sent without a preview, and the node stores only those that it finds routine.
+//! a stored one. Such reports are sent without a preview, and the node stores only those that it finds routine.
 //! The others are then previewed and checked like any row.
 
 use std::collections::HashSet;
@@ -70,12 +70,12 @@ impl Plan {
             let this = &*self;
             let (answers, failure) =
                 send_together(batches, |batch| this.send_if_routine(patient, batch)).await;
-            for (batch, is_routine) in answers {
+            for (batch, outcomes) in answers {
                 meter.advance(batch.len());
-                for (id, _) in batch.iter().zip(is_routine).filter(|it| it.1) {
-                    self.is_sent[*id as usize] = true;
+                for (&id, outcome) in batch.iter().zip(outcomes).filter(|it| it.1.routine) {
+                    self.is_sent[id as usize] = true;
                     self.sent.others += 1;
-                    self.input.rows.confirm(self.items.get(*id).row);
+                    self.note(id, &outcome);
                 }
             }
             if let Some(error) = failure {
@@ -94,18 +94,17 @@ impl Plan {
         Ok(())
     }
 
-    /// Returns whether each report was routine, and is stored.
+    /// Sends reports of which the node stores only the routine ones.
     async fn send_if_routine(
         &self,
         node: &Client,
         batch: &[ItemId],
-    ) -> Result<Vec<bool>, interlock_client::Error> {
+    ) -> Result<Vec<v1::LoanOutcome>, interlock_client::Error> {
         let request = v1::ReportLoansRequest {
             routine_only: true,
             list: self.list_part(),
             ..self.request(batch.iter().copied())
         };
-        let outcomes = one_each(self.input.send(node, request).await?.outcomes, batch.len())?;
-        Ok(outcomes.iter().map(|it| it.routine).collect())
+        one_each(self.input.send(node, request).await?.outcomes, batch.len())
     }
 }

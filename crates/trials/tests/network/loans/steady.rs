@@ -358,8 +358,13 @@ fn the_shortcut_changes_no_row_outcome_or_statement() {
                 }
                 (member.send(book.to_vec(), source), member.state())
             });
-            let outcomes = short.0.replace("is_routine: true", "is_routine: false");
-            assert_eq!(outcomes, full.0, "seed {seed}, day {today}, {event:?}");
+            // Only the shortcut finds a loan in arrears routine.
+            let outcomes = |text: &str| text.replace("is_routine: true", "is_routine: false");
+            assert_eq!(
+                outcomes(&short.0),
+                outcomes(&full.0),
+                "seed {seed}, day {today}, {event:?}"
+            );
             assert_eq!(short.1, full.1, "seed {seed}, day {today}, {event:?}");
             steady_nights += short.1.0.iter().filter(|it| it.steady.is_some()).count();
         }

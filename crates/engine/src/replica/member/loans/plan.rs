@@ -3,6 +3,7 @@
 mod echo;
 mod measures;
 mod results;
+mod routine;
 mod row;
 mod sharing;
 mod statements;
@@ -31,6 +32,30 @@ use crate::replica::evidence::known::{EvidenceReader, History};
 use crate::replica::publish::import_claims::UndoScope;
 use crate::replica::replication::accept::Feeds;
 use crate::replica::step::interface::{LoanBatch, LoanCaveat, LoanOutcome, LoanReport, LoanResult};
+
+/// A report counts as refused until it is accepted.
+const REFUSED: LoanOutcome = LoanOutcome {
+    result: LoanResult::Refused,
+    caveat: None,
+    warnings: Vec::new(),
+    statements: Vec::new(),
+    ids: Vec::new(),
+    before: Measure::None,
+    after: Measure::None,
+    borrower_corrected: false,
+    ends_refusal: false,
+    is_routine: false,
+    is_change: false,
+    is_correction: false,
+    is_reinstatement: false,
+    former: (Measure::None, Measure::None),
+    similar_cases: Vec::new(),
+    imports: Vec::new(),
+    standing_flag: None,
+    is_already_signed: false,
+    running: None,
+    absence: None,
+};
 
 /// The outcomes of a batch, and the writes that bring them about.
 pub(super) struct Plan {
@@ -62,30 +87,6 @@ pub(super) fn plan(
     let mut loans: Vec<_> = by_loan.into_iter().collect();
     loans.sort_by_key(|(_, reports)| reports[0]);
 
-    // A report counts as refused until it is accepted.
-    let refused = LoanOutcome {
-        result: LoanResult::Refused,
-        caveat: None,
-        warnings: Vec::new(),
-        statements: Vec::new(),
-        ids: Vec::new(),
-        before: Measure::None,
-        after: Measure::None,
-        borrower_corrected: false,
-        ends_refusal: false,
-        is_routine: false,
-        is_change: false,
-        is_correction: false,
-        is_reinstatement: false,
-        former: (Measure::None, Measure::None),
-        similar_cases: Vec::new(),
-        imports: Vec::new(),
-        standing_flag: None,
-        is_already_signed: false,
-        running: None,
-        absence: None,
-    };
-
     let undo = batch
         .undo
         .map(|id| ImportRow::find(reader.ledger, id))
@@ -108,7 +109,7 @@ pub(super) fn plan(
         borrowers: Borrowers::new(reader)?,
         reader,
         plan: Plan {
-            outcomes: vec![refused; batch.reports.len()],
+            outcomes: vec![REFUSED; batch.reports.len()],
             writes: Vec::new(),
             continued: Vec::with_capacity(loans.len()),
             numbered: Vec::new(),
@@ -192,14 +193,17 @@ impl Planner<'_> {
     /// Plans one loan. `indexes` are those of its reports.
     fn add(&mut self, number: &str, key: &[u8], indexes: &[usize]) -> Result<(), LedgerError> {
         let mut stored = self.reader.packed_loan_row_at(key)?;
+        let mut may_be_routine = false;
         if let [index] = *indexes
             && let Some(row) = &mut stored
-            && self.continue_steady(index, row)?
         {
-            self.plan.continued.extend(stored.map(|row| (index, row)));
-            return Ok(());
+            if self.continue_steady(index, row)? {
+                self.plan.continued.extend(stored.map(|row| (index, row)));
+                return Ok(());
+            }
+            may_be_routine = self.may_be_routine(index, row);
         }
-        if self.batch.is_routine_only {
+        if self.batch.is_routine_only && !may_be_routine {
             return Ok(());
         }
 
@@ -264,6 +268,13 @@ impl Planner<'_> {
             self.plan.outcomes[main].similar_cases = similar_cases(&planned.loan, &history)?;
         }
         self.note_changes(&planned, &history);
+
+        if may_be_routine && self.only_stores(&planned) {
+            self.plan.outcomes[main].is_routine = true;
+        } else if self.batch.is_routine_only {
+            self.plan.outcomes[main] = REFUSED;
+            return Ok(());
+        }
 
         // An unchanged loan costs no write, which keeps a nightly list cheap.
         if planned.is_change || planned.is_unsent || self.completes_row(&planned) {

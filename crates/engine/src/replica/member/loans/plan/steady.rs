@@ -267,7 +267,7 @@ fn next_state(last: &DatedState, state: &LoanState, import: Option<u64>) -> Date
 }
 
 /// Whether a report names the loan's preferred identifier and all of its documents, and nothing new.
-fn names_same_borrower(row: &LoanRow, report: &LoanReport) -> bool {
+pub(super) fn names_same_borrower(row: &LoanRow, report: &LoanReport) -> bool {
     let position =
         |given: &IdentifierTags| row.identifiers.iter().position(|it| it.includes(given));
     let documents = || report.borrower.iter().filter(|it| it.is_document());

@@ -12,6 +12,7 @@ use interlock_tables::FileErrors;
 use itertools::Itertools as _;
 
 use crate::logging;
+use crate::progress;
 
 /// The exit codes, for the end of `interlock --help`.
 pub(crate) const HELP: &str = "\
@@ -114,7 +115,7 @@ pub(crate) fn say(text: &str) {
 
     let line = text.split_whitespace().join(" ");
     // Nobody can be told that stderr is closed.
-    let _ = writeln!(io::stderr(), "{}", printable(&line));
+    let _ = progress::suspend(|| writeln!(io::stderr(), "{}", printable(&line)));
 }
 
 /// Says a warning, if there is one.

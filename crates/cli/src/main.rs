@@ -17,6 +17,7 @@ mod import;
 mod passphrase;
 mod private_file;
 mod process;
+mod progress;
 mod screen;
 mod table;
 mod term;

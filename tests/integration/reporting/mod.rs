@@ -4,6 +4,7 @@ mod exports;
 mod exposure;
 mod month;
 mod person;
+mod progress;
 mod results;
 mod stale_loans;
 

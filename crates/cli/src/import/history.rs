@@ -21,6 +21,7 @@ use crate::client::{NodeArgs, PageArgs, ReasonArgs};
 use crate::consent::Consent;
 use crate::exit::say;
 use crate::output::Output;
+use crate::progress;
 use crate::table::Table;
 use crate::view::{Render, time_or_dash, write_next_page};
 
@@ -128,7 +129,8 @@ impl Undo {
     async fn run(self) -> anyhow::Result<Undone> {
         let node = self.reason.attach(&self.node.connect().await?);
         let id = self.id;
-        let mut preview = node.call(&v1::PreviewUndoRequest { id }).await?;
+        let request = v1::PreviewUndoRequest { id };
+        let mut preview = progress::during("planning", node.call(&request)).await?;
         let warnings = EffectView::from(preview.effect.take().unwrap_or_default()).warnings;
         let planned = Undone {
             import: find(&node, id).await?,
@@ -149,6 +151,7 @@ impl Undo {
 
 /// Undoes an import, and waits until the node has finished.
 pub(crate) async fn undo(node: &Client, id: u64) -> Result<ImportView, Failure> {
+    let _spinner = progress::spinner("undoing");
     let mut import = ImportView::from(node.call(&v1::UndoImportRequest { id }).await?);
     let mut polls = 0;
     while import.state == ImportState::Undoing {

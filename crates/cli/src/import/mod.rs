@@ -8,14 +8,13 @@ mod view;
 
 use std::fmt::Display;
 use std::fs::{self, File};
-use std::io::{self, BufWriter, IsTerminal as _, Write};
+use std::io::{BufWriter, Write};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use clap::Args;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use interlock_client::view::EffectView;
 use interlock_import::{Error, Input, Map, Measures, PendingImport, Progress, Stage};
 use serde::Serialize;
@@ -32,6 +31,7 @@ use crate::consent::{self, Consent};
 use crate::exit::say;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
+use crate::progress;
 use crate::view::Render as _;
 
 /// The options of every import.
@@ -69,9 +69,6 @@ pub(crate) struct Summary<'a, C> {
     /// What is particular to the command.
     pub changes: C,
 }
-
-/// A progress bar on stderr, drawn only on a terminal.
-struct Bar(ProgressBar);
 
 impl ImportArgs {
     /// Reads the map, after checking that the output files can be written.
@@ -239,35 +236,18 @@ fn pending(state: &str, approval: u64) -> anyhow::Error {
 
 /// A callback that moves a progress bar, and removes it when dropped.
 pub(crate) fn progress_bar() -> impl Fn(Progress) + Sync {
-    let bar = Bar::new();
-    move |progress| bar.show(progress)
-}
-
-impl Bar {
-    fn new() -> Self {
-        if !io::stderr().is_terminal() {
-            return Self(ProgressBar::hidden());
-        }
-        let style = ProgressStyle::with_template("{msg:8} {wide_bar} {percent:>3}% {eta:>4}");
-        let bar = ProgressBar::new(1).with_style(style.expect("the template is valid"));
-        bar.enable_steady_tick(Duration::from_millis(200));
-        Self(bar)
-    }
-
-    fn show(&self, Progress { stage, done, total }: Progress) {
-        self.0.set_message(match stage {
+    let bar = progress::start(
+        ProgressBar::new(1),
+        "{msg:8} {wide_bar} {percent:>3}% {eta:>4}",
+    );
+    move |Progress { stage, done, total }| {
+        bar.set_message(match stage {
             Stage::Reading => "reading",
             Stage::Planning => "planning",
             Stage::Applying => "applying",
         });
-        self.0.set_length(total);
-        self.0.set_position(done);
-    }
-}
-
-impl Drop for Bar {
-    fn drop(&mut self) {
-        self.0.finish_and_clear();
+        bar.set_length(total);
+        bar.set_position(done);
     }
 }
 

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use clap::Args;
+use indicatif::HumanBytes;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_client::Error;
 use interlock_record::hex;
@@ -18,6 +19,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::client::NodeArgs;
 use crate::output::Output;
+use crate::progress;
 
 /// What the file is called while it is not complete, behind the name that it will have.
 const UNFINISHED: &str = ".part";
@@ -109,6 +111,7 @@ impl Backup {
             }
             error => error.into(),
         };
+        let spinner = progress::spinner("backing up");
         let mut pieces = node
             .stream(&v1::MakeBackupRequest {})
             .await
@@ -127,6 +130,7 @@ impl Backup {
                     hash.update(&piece);
                     bytes += piece.len() as u64;
                     file.write(&piece)?;
+                    spinner.set_message(HumanBytes(bytes).to_string());
                 }
                 Some(Kind::Summary(summary)) => {
                     let came: [u8; 32] = hash.finalize().into();

@@ -16,6 +16,7 @@ use serde::Serialize;
 
 use crate::exit::say;
 use crate::output::Output;
+use crate::progress;
 use crate::view::lost_data;
 
 /// Restore a node's data directory from a backup.
@@ -85,7 +86,9 @@ impl Restore {
             data: self.data,
             content_keys,
         };
+        let spinner = progress::spinner("restoring");
         let restored = interlock_node::restore(&asked).map_err(bad_input)?;
+        drop(spinner);
 
         let loss = LossView::from(&LossRow::of_restore(
             restored.made_at.micros(),

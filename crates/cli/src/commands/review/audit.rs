@@ -17,6 +17,7 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::output::Output;
+use crate::progress;
 use crate::screen;
 use crate::table::Table;
 use crate::view::{Render, time_or_dash};
@@ -83,7 +84,7 @@ impl Audit {
         }
         let node = self.node.connect().await?;
         if self.verify {
-            let verdict = node.verify_audit().await?;
+            let verdict = progress::during("verifying", node.verify_audit()).await?;
             output.result(&verdict.shown())?;
             return Ok(Exit::done_if(verdict.verified));
         }

@@ -1,6 +1,6 @@
 //! `interlock export`.
 
-use std::io::{self, BufWriter};
+use std::io::{self, BufWriter, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -18,6 +18,7 @@ use crate::client::{NodeArgs, OptionalPersonArgs, ReadinessArgs};
 use crate::exit::{say, warn_of};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
+use crate::progress;
 use crate::term::{term, wire};
 use crate::times::{self, TypedTime};
 
@@ -249,6 +250,9 @@ impl ExportArgs {
         let file = path.map(PrivateFile::create).transpose()?;
 
         let node = self.node.connect().await?;
+        // Rows on a terminal show the progress themselves.
+        let is_silent = file.is_some() || !io::stdout().is_terminal();
+        let _spinner = is_silent.then(|| progress::spinner("exporting"));
         let mut export = Export::start(&node, request).await?;
         let was_ready = export.source().readiness.ready;
         self.readiness.check_source(export.source())?;

@@ -20,6 +20,7 @@ use crate::exit::{say, warn_of};
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
+use crate::progress;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReportCommand {
@@ -140,7 +141,8 @@ impl ReportCommand {
                 };
 
                 let node = common.node.connect().await?;
-                let report = MonthReport::fetch(&node, &request).await?;
+                let report =
+                    progress::during("counting", MonthReport::fetch(&node, &request)).await?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, MonthReport::html, file, output)
             }
@@ -148,7 +150,8 @@ impl ReportCommand {
                 let request = selection.request(by, why, &common.node).await?;
 
                 let node = common.node.connect().await?;
-                let report = ExposureReport::fetch(&node, &request).await?;
+                let report =
+                    progress::during("counting", ExposureReport::fetch(&node, &request)).await?;
                 common.readiness.check_source(&report.source)?;
                 warn_of(report.source.unheard());
                 common.write(&report, ExposureReport::html, file, output)
@@ -171,7 +174,8 @@ impl ReportCommand {
                 };
 
                 let node = common.node.connect().await?;
-                let report = ResultsReport::fetch(&node, &request).await?;
+                let report =
+                    progress::during("counting", ResultsReport::fetch(&node, &request)).await?;
                 common.readiness.check_source(&report.source)?;
                 common.write(&report, ResultsReport::html, file, output)
             }

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use indicatif::ProgressBar;
 use interlock_admin::charter::Change;
 use interlock_admin::wording::{counted, printable};
 use interlock_client::view::{
@@ -11,6 +10,7 @@ use interlock_client::view::{
 use interlock_client::{Client, Error};
 use interlock_rules::charter::Charter;
 
+use crate::progress;
 use crate::view::moves::{write_captioned, write_kept, write_moves};
 use crate::view::{Render, remark, time_or_dash};
 
@@ -18,12 +18,8 @@ use crate::view::{Render, remark, time_or_dash};
 const EXAMPLES: usize = 3;
 
 pub(super) async fn fetch(node: &Client, draft: &Charter) -> Result<CharterReviewView, Error> {
-    let spinner = ProgressBar::new_spinner().with_message("evaluating the draft");
-    let review = node
-        .review_charter(draft.text.clone(), |_| spinner.tick())
-        .await;
-    spinner.finish_and_clear();
-    review
+    let review = node.review_charter(draft.text.clone(), |_| ());
+    progress::during("evaluating the draft", review).await
 }
 
 impl Render for CharterReviewView {

@@ -15,6 +15,7 @@ use seen::Seen;
 
 use crate::client::NodeArgs;
 use crate::output::Output;
+use crate::progress;
 
 /// List members, or find members that copy each other's flags.
 ///
@@ -66,7 +67,8 @@ impl Issuers {
             }
             return output.finish(&view);
         }
-        let (seen, issuers) = Seen::of_node(&self.node.connect().await?).await?;
+        let node = self.node.connect().await?;
+        let (seen, issuers) = progress::during("reading flags", Seen::of_node(&node)).await?;
         if self.independence {
             output.result(&IndependenceView::of(&seen, self.all))?;
         } else {

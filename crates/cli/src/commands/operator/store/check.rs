@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::output::Output;
+use crate::progress;
 use crate::view::Render;
 
 /// Check a stopped node's entire store for damaged files.
@@ -36,6 +37,7 @@ struct Whole {
 impl Check {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = self.config.load()?;
+        let _spinner = progress::spinner("checking");
         match interlock_node_server::check_store(&config) {
             Ok(found) => {
                 let loss = found.loss.as_ref().map(LossView::from);

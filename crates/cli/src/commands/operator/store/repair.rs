@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use crate::commands::operator::config_args::ConfigArgs;
 use crate::output::Output;
+use crate::progress;
 use crate::view::Render;
 
 /// Repair damaged files in a stopped node's store.
@@ -43,6 +44,7 @@ struct RepairedFile {
 impl Repair {
     pub(crate) fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
         let config = self.config.load()?;
+        let _spinner = progress::spinner("repairing");
         let mut done = Done::default();
         if let Some(repaired) = interlock_node_server::repair_store(&config)? {
             for (file, damage) in repaired.files {

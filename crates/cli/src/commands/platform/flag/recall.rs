@@ -17,6 +17,7 @@ use crate::client::{OptionalPersonArgs, WriteArgs, show_written};
 use crate::consent::{Consent, is_interactive};
 use crate::exit::say;
 use crate::output::Output;
+use crate::progress;
 use crate::table::Table;
 use crate::term::{term, wire};
 use crate::times::{self, Told as _, TypedTime};
@@ -81,6 +82,7 @@ impl Planned {
         mut request: v1::RecallRequest,
         restores: bool,
     ) -> Result<Self, Failure> {
+        let _spinner = progress::spinner("planning");
         let (summary, effect_includes_restore) = if restores {
             let (preview, plan) = node.prepare_restore(&mut request).await?;
             (

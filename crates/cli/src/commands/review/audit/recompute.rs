@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use anyhow::Context as _;
 use clap::Args;
@@ -20,16 +21,20 @@ use tokio_util::sync::CancellationToken;
 
 use crate::client::NodeArgs;
 use crate::output::Output;
+use crate::progress;
 use crate::view::remark;
+
+/// The node answers only when it has finished, which takes minutes for a large store.
+const MIN_TIMEOUT: Duration = Duration::from_hours(24);
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
 /// with code 1 on any difference. For a stopped node, pass --data and --charter. Needs disk space
-/// for a temporary copy of the store; for a running node, set --timeout to allow for its size.
+/// for a temporary copy of the store.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   interlock audit recompute --data /var/lib/interlock --charter charter.toml
-  interlock audit recompute --node unix:/run/interlock.sock --timeout 30m")]
+  interlock audit recompute --node unix:/run/interlock.sock")]
 pub(crate) struct AuditReplay {
     /// The data directory of a stopped node.
     #[arg(long, value_name = "DIR", requires = "charter")]
@@ -59,6 +64,7 @@ struct DifferenceView {
 
 impl AuditReplay {
     pub(super) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let spinner = progress::spinner("recomputing");
         let view = if let (Some(data), Some(charter)) = (&self.data, &self.charter) {
             let name = charter.display().to_string();
             let (first, _) = charter_file::read(&name, &read_text(charter)?)?;
@@ -76,8 +82,10 @@ impl AuditReplay {
             ReplayView::from(replayed)
         } else {
             let node = self.node.connect().await?;
+            let node = node.with_timeout(node.timeout().max(MIN_TIMEOUT));
             ReplayView::from(node.call(&v1::ReplayLogRequest {}).await?)
         };
+        drop(spinner);
         output.result(&view)?;
         Ok(Exit::done_if(view.differ == 0))
     }

@@ -35,6 +35,7 @@ use crate::import::remarks;
 use crate::language;
 use crate::output::Output;
 use crate::private_file::PrivateFile;
+use crate::progress;
 use crate::screen;
 use crate::table::Table;
 use crate::term::term;
@@ -151,6 +152,7 @@ impl BacktestCommand {
             backtest.keep_attributes(Coverage { flags, activities });
         }
 
+        let spinner = progress::spinner("replaying");
         match &source {
             Source::File(file) => {
                 for InertLine { number, why } in file.inert_lines(&members) {
@@ -166,6 +168,7 @@ impl BacktestCommand {
         }
 
         let summary = backtest.summary();
+        drop(spinner);
         if summary.loans_with_evidence == 0 {
             say(
                 "warning: the evidence names none of the loans' subjects: do both files spell them alike?",

@@ -4,7 +4,6 @@ use std::fmt;
 use std::path::PathBuf;
 
 use clap::Args;
-use indicatif::ProgressBar;
 use interlock_admin::exit::Exit;
 use interlock_admin::file::read_policy_text;
 use interlock_admin::wording::{counted, printable};
@@ -14,6 +13,7 @@ use interlock_rules::policy::Policy;
 use crate::client::NodeArgs;
 use crate::exit::say;
 use crate::output::Output;
+use crate::progress;
 use crate::view::moves::{write_kept, write_moves};
 use crate::view::{Render, remark, time_or_dash};
 
@@ -39,9 +39,9 @@ impl Preview {
         // Errors then name the file.
         Policy::from_toml(&self.file.display().to_string(), &text)?;
         let node = self.node.connect().await?;
-        let spinner = ProgressBar::new_spinner();
-        let progress = |subjects| spinner.set_message(counted(subjects, "subject"));
-        let effect = node.policy_effect(text, progress).await;
+        let spinner = progress::spinner("evaluating");
+        let show = |subjects| spinner.set_message(counted(subjects, "subject"));
+        let effect = node.policy_effect(text, show).await;
         spinner.finish_and_clear();
         let effect = effect?;
         if !effect.preview.readiness.ready {

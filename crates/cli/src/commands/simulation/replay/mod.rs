@@ -5,15 +5,13 @@ mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use indicatif::{ProgressBar, ProgressStyle};
 use interlock_admin::exit::{Exit, Failure};
 use interlock_client::{Client, NodeAddress};
 use interlock_import::NodeContext;
 use interlock_record::{Country, IdType, Span, WithdrawCause};
-use interlock_sandbox::replay::{self, Progress, Speed};
+use interlock_sandbox::replay::{self, Speed};
 use interlock_sim::events::{Purpose, Reading};
 use interlock_tables::Zone;
 
@@ -22,6 +20,7 @@ use crate::client::{connect, duration};
 use crate::event_file;
 use crate::exit::say_as_program;
 use crate::output::Output;
+use crate::progress;
 use crate::term::term;
 
 /// Replay an event file through running nodes and compare their decisions.
@@ -140,8 +139,11 @@ impl Replay {
             settle_limit: duration(self.settle_limit),
             say: say_as_program,
         };
-        let progress = progress(events.values().map(Vec::len).sum::<usize>() as u64);
-        let report = replay.run(events, progress).await?;
+        let count: usize = events.values().map(Vec::len).sum();
+        let bar = progress::bar(count as u64, 0, "events");
+        let report = replay
+            .run(events, Box::new(move |sent| bar.inc(sent)))
+            .await?;
 
         let exit = if report.alike { Exit::Done } else { Exit::No };
         output.result(&Text(report))?;
@@ -157,16 +159,4 @@ impl Replay {
         }
         Ok(nodes)
     }
-}
-
-/// A bar on stderr, unless that is no terminal. It clears itself when it is dropped.
-fn progress(events: u64) -> Progress {
-    let bar = ProgressBar::new(events);
-    let template =
-        "{elapsed_precise} {wide_bar} {human_pos}/{human_len} events, {per_sec}, {eta} left";
-    if let Ok(style) = ProgressStyle::with_template(template) {
-        bar.set_style(style);
-    }
-    bar.enable_steady_tick(Duration::from_millis(200));
-    Box::new(move |sent| bar.inc(sent))
 }

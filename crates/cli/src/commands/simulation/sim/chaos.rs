@@ -14,10 +14,10 @@ use interlock_trials::trial::{Outcome, Plan, State, Tally, Trial, TrialShape, Tr
 use itertools::Itertools as _;
 use serde::Serialize;
 
-use super::run::progress;
 use super::source::cores;
 use super::trials::Rows;
 use crate::output::Output;
+use crate::progress;
 use crate::table::Table;
 use crate::version::COMMIT;
 
@@ -146,7 +146,7 @@ impl Chaos {
             jobs,
         };
 
-        let bar = progress(self.seeds, done, "trials");
+        let bar = progress::bar(self.seeds, done, "trials");
         let mut failed = None;
         let ended = trials.run(|trial, outcome| {
             if let Some(wrong) = outcome.wrong {

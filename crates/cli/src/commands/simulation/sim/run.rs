@@ -3,11 +3,10 @@
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf, absolute};
-use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use clap::Args;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use interlock_admin::exit::{Exit, Failure};
 use interlock_admin::wording::quoted;
 use interlock_i18n::{Language, msg};
@@ -26,6 +25,7 @@ use super::summary::Report;
 use crate::gain::{laid_out, paragraph};
 use crate::output::Output;
 use crate::private_file::PrivateFile;
+use crate::progress;
 use crate::{language, screen};
 
 /// Run a scenario under one or more policies: what sharing gains over acting alone, and who is harmed.
@@ -113,7 +113,7 @@ impl SimRun {
             .iter()
             .map(|it| scope.runs_per_seed(&it.scenario))
             .sum();
-        let bar = progress(u64::from(reps) * per_seed, 0, "runs");
+        let bar = progress::bar(u64::from(reps) * per_seed, 0, "runs");
         let results = variants
             .into_iter()
             .map(|variant| self.simulate(variant, &bar));
@@ -355,18 +355,4 @@ impl From<anyhow::Error> for Stopped {
     fn from(error: anyhow::Error) -> Self {
         Self(error)
     }
-}
-
-/// A bar on stderr; hidden where that is no terminal.
-pub(super) fn progress(all: u64, done: u64, what: &str) -> ProgressBar {
-    let bar = ProgressBar::new(all).with_position(done);
-    let template = format!(
-        "{{elapsed_precise}} {{wide_bar}} {{human_pos}}/{{human_len}} {what}, {{eta}} left"
-    );
-    if let Ok(style) = ProgressStyle::with_template(&template) {
-        bar.set_style(style);
-    }
-    bar.reset_eta();
-    bar.enable_steady_tick(Duration::from_millis(200));
-    bar
 }

@@ -19,9 +19,10 @@ use super::columns::{TradeOff, column_name, includes, require};
 use super::directory::parquet;
 use super::manifest::{Make, Manifest};
 use super::policy::{OWN, Replacement};
-use super::run::{Stopped, progress};
+use super::run::Stopped;
 use super::source::{RunArgs, Source};
 use crate::output::Output;
+use crate::progress;
 
 /// Run a scenario at every point of a grid of settings.
 ///
@@ -97,7 +98,7 @@ impl Sweep {
 
         let total = grid.len() * reps as usize;
         let done = files.done();
-        let bar = progress(total as u64, done as u64, "runs");
+        let bar = progress::bar(total as u64, done as u64, "runs");
         let runs = Runs {
             seed,
             reps,

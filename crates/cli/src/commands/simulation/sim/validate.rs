@@ -1,11 +1,9 @@
 //! `interlock sim validate`: the engine held against what others have published.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use indicatif::ProgressBar;
 use interlock_admin::exit::Exit;
 use interlock_sim::events::{Purpose, Reading};
 use interlock_sim::log_evidence::{Copying, LogEvidence};
@@ -17,6 +15,7 @@ use serde::Serialize;
 use super::source::cores;
 use crate::event_file::read;
 use crate::output::Output;
+use crate::progress;
 use crate::table::Table;
 
 /// The most threads.
@@ -85,8 +84,7 @@ impl Validate {
             log: log.as_ref().map(|(apart, derived)| (apart, derived)),
         };
 
-        let spinner = ProgressBar::new_spinner();
-        spinner.enable_steady_tick(Duration::from_millis(200));
+        let spinner = progress::spinner("");
         let mut table = Table::new(&[
             "case",
             "what",

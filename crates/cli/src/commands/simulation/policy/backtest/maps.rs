@@ -14,6 +14,7 @@ use interlock_tables::{Zone, moment};
 use crate::consent::Consent;
 use crate::exit::say;
 use crate::import::map_file::{self, Destination};
+use crate::import::progress_bar;
 use crate::import::{confirmation, failure};
 use crate::screen;
 
@@ -280,7 +281,7 @@ impl ListReader {
             trust_as_of: true,
             rule_version: String::new(),
         };
-        let mut loans = LoanList::read(source.clone(), map, options, &|_| ())?;
+        let mut loans = LoanList::read(source.clone(), map, options, &progress_bar())?;
         loans.accept_remainders(list.minimum);
         Ok((loans, as_of))
     }

@@ -9,10 +9,10 @@ use interlock_sandbox::play::{Event, Performance};
 use interlock_sim::cascade::{Line, Play, Scenario};
 use interlock_sim_report::story::{event, measures, moment};
 
-use super::super::run::progress;
 use crate::gain::paragraph;
 use crate::language;
 use crate::output::Output;
+use crate::progress;
 use crate::table::padded;
 
 /// The width of the column of times.
@@ -58,7 +58,7 @@ impl<'a> Narration<'a> {
     }
 
     fn begin(&mut self) -> io::Result<()> {
-        self.bar = progress(self.play.lines.len() as u64, 0, "statements");
+        self.bar = progress::bar(self.play.lines.len() as u64, 0, "statements");
         let Some(borrower) = self.borrower else {
             return Ok(());
         };

@@ -1,6 +1,7 @@
 //! Decisions on this member's own customers, with the platform's references: the state and the events of
 //! `WatchDecisions` with `customers`.
 
+use interlock_engine::ledger::rows::{CustomerRow, DecisionRow};
 use interlock_engine::ledger::{Result, Row, reference_of_key};
 use interlock_engine::replica::{JournalEvent, JournalPage, LocalEvent};
 use interlock_record::{Measure, SubjectTag};
@@ -9,7 +10,7 @@ use interlock_wire::v1;
 use super::watch_decisions::{
     Filter, applied_event, decision_event, entry_event, evaluation_time, snapshot_time,
 };
-use crate::ReadContext;
+use crate::{ReadContext, decode_row};
 
 /// The decisions on these customers that pass the filter. What was never decided, or is over, is left out.
 pub(super) fn customers_state(
@@ -19,10 +20,13 @@ pub(super) fn customers_state(
 ) -> Result<Vec<v1::SubjectDecision>> {
     let at = snapshot_time(context)?;
     let mut state = Vec::new();
-    for (key, _) in rows {
+    for (key, value) in rows {
         let Some(reference) = reference_of_key(key) else {
             continue;
         };
+        if is_undecided(context, &decode_row(value)?)? {
+            continue;
+        }
         let (customer, mut decisions) = context.customer_decision(reference, at)?;
         decisions.retain(|decision| {
             let consortium = decision.consortium.as_ref();
@@ -39,6 +43,16 @@ pub(super) fn customers_state(
         }));
     }
     Ok(state)
+}
+
+/// Whether a customer certainly has no measure. Most have none, and this is far cheaper than deciding.
+fn is_undecided(context: &ReadContext, customer: &CustomerRow) -> Result<bool> {
+    for tag in customer.subjects() {
+        if context.row::<DecisionRow>(tag)?.is_some() {
+            return Ok(false);
+        }
+    }
+    Ok(customer.applied.is_none())
 }
 
 pub(super) fn measure_of(number: i32) -> Measure {

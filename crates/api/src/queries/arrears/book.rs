@@ -11,7 +11,9 @@ use interlock_wire::{timestamp, v1};
 
 use crate::ReadContext;
 use crate::queries::absent::ReportSchedule;
-use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader};
+use crate::queries::exposure::{
+    AssessedBorrowers, ExposureFilter, ExposureReader, LinkedDocuments,
+};
 use crate::responses::instant;
 
 const HOUR: i64 = Span::from_secs(3_600).micros();
@@ -41,7 +43,11 @@ pub(super) struct BookCounts {
 }
 
 impl BookCounts {
-    pub(super) fn new(context: &ReadContext, schedule: ReportSchedule) -> Self {
+    pub(super) fn new(
+        context: &ReadContext,
+        schedule: ReportSchedule,
+        linked: LinkedDocuments,
+    ) -> Self {
         Self {
             context: context.clone(),
             now: context.now(),
@@ -50,7 +56,7 @@ impl BookCounts {
             unshared: 0,
             open: 0,
             at_risk: 0,
-            borrowers: AssessedBorrowers::default(),
+            borrowers: AssessedBorrowers::new(linked),
             unreported: BTreeMap::new(),
             unreported_flagged: 0,
             absent: 0,

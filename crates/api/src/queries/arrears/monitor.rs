@@ -15,6 +15,7 @@ use super::former_members::FlagsWithoutTrustee;
 use super::summary::Summary;
 use super::{ArrearsReader, ROWS_PER_STEP};
 use crate::queries::absent::ReportSchedule;
+use crate::queries::exposure::LinkedDocuments;
 use crate::{ReadContext, SubjectScan, read_for_stream};
 
 /// How long a call waits for a scan.
@@ -181,7 +182,10 @@ impl ArrearsMonitor {
         let reader = context.clone();
         let interval = self.report_interval;
         let schedule = read_for_stream(move || ReportSchedule::read(&reader, interval)).await?;
-        let book = BookCounts::new(context, schedule);
+        let linked = SubjectScan::customers(&context.store, ROWS_PER_STEP)
+            .add_to(LinkedDocuments::default(), LinkedDocuments::add)
+            .await?;
+        let book = BookCounts::new(context, schedule, linked);
         let book = loans.add_to(book, BookCounts::add).await?;
         self.note_exposure(book.at_risk, book.now);
         book.finish(&mut status);

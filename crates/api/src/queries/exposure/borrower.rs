@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use interlock_engine::ledger::rows::{LoanRow, ScopeRow};
-use interlock_engine::ledger::{Column, Ledger as _, LedgerError};
+use interlock_engine::ledger::rows::{LoanRow, ScopeRow, StatementRow};
+use interlock_engine::ledger::{LedgerError, evidence_of};
 use interlock_engine::local::{Mode, Profile, TagRows};
 use interlock_record::{Measure, SubjectTag, Time};
 use interlock_rules::timeline::EvaluationContext;
 use interlock_wire::{timestamp, v1};
 
-use super::ExposureReader;
 use super::elsewhere::Elsewhere;
+use super::{ExposureReader, LinkedDocuments};
 use crate::borrower::{Borrower, PersonEvidence, TagDecision, name_borrower};
 use crate::responses::measure_number;
 
@@ -57,18 +57,22 @@ impl BorrowerAtRisk {
 
 impl ExposureReader<'_> {
     /// A cheap test, which most borrowers fail.
-    pub(super) fn may_be_at_risk(&self, borrower: &Borrower) -> Result<bool, LedgerError> {
+    pub(super) fn may_be_at_risk(
+        &self,
+        tags: &[SubjectTag],
+        linked: &LinkedDocuments,
+    ) -> Result<bool, LedgerError> {
         let store = &self.context.store;
-        if !borrower.tags().all(|tag| store.lacks_tag(tag)) {
-            return Ok(true);
+        // Mild arrears leave no decision, only evidence.
+        if !self.filter.include_mild && tags.iter().all(|tag| store.lacks_tag(*tag)) {
+            return Ok(false);
         }
 
-        // Mild arrears leave no decision, only evidence.
-        if self.filter.include_mild {
-            for tag in borrower.tags() {
-                if store.get(Column::Evidence, tag.as_bytes())?.is_some() {
-                    return Ok(true);
-                }
+        let is_from_other = |it: &StatementRow| it.position.member != self.context.me;
+        for &tag in tags {
+            let evidence = evidence_of(store, tag)?.unwrap_or_default();
+            if linked.may_contain(tag) || evidence.statements.iter().any(is_from_other) {
+                return Ok(true);
             }
         }
         Ok(false)

@@ -7,6 +7,7 @@
 mod borrower;
 mod cache;
 mod elsewhere;
+mod linked;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -22,6 +23,7 @@ use interlock_wire::v1;
 
 use self::borrower::BorrowerAtRisk;
 use self::cache::BorrowerCache;
+pub(crate) use self::linked::LinkedDocuments;
 use crate::ReadContext;
 use crate::borrower::Borrower;
 use crate::responses::{OwnView, stored_time};
@@ -43,7 +45,20 @@ pub(crate) struct LoanAtRisk {
 }
 
 /// The borrowers that one scan has assessed, with one filter.
-pub(crate) type AssessedBorrowers = BorrowerCache<Option<BorrowerAtRisk>>;
+pub(crate) struct AssessedBorrowers {
+    linked: LinkedDocuments,
+    cache: BorrowerCache<Option<BorrowerAtRisk>>,
+}
+
+impl AssessedBorrowers {
+    /// `linked` must have been given all customers.
+    pub(crate) fn new(linked: LinkedDocuments) -> Self {
+        Self {
+            linked,
+            cache: BorrowerCache::default(),
+        }
+    }
+}
 
 /// Reads loans as of one time. It is cheap to make, so a long scan keeps none.
 pub(crate) struct ExposureReader<'a> {
@@ -92,10 +107,10 @@ impl<'a> ExposureReader<'a> {
         }
         let borrower = Borrower::with(identifiers);
         let tags: Vec<_> = borrower.tags().collect();
-        if let Some(at_risk) = assessed.get(&tags) {
+        if let Some(at_risk) = assessed.cache.get(&tags) {
             return self.assess_loan(loan, &tags, at_risk.as_ref());
         }
-        if !self.may_be_at_risk(&borrower)? {
+        if !self.may_be_at_risk(&tags, &assessed.linked)? {
             return Ok(None);
         }
 
@@ -104,7 +119,7 @@ impl<'a> ExposureReader<'a> {
         let cost = started.elapsed();
 
         let found = self.assess_loan(loan, &tags, at_risk.as_ref());
-        assessed.insert(&tags, at_risk, cost);
+        assessed.cache.insert(&tags, at_risk, cost);
         found
     }
 

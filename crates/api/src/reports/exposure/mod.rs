@@ -15,7 +15,9 @@ use tonic::Status;
 
 use self::totals::{DistinctTags, Total, Totals};
 use super::scan::{ROWS_PER_STEP, Scanner};
-use crate::queries::exposure::{AssessedBorrowers, ExposureFilter, ExposureReader, LoanAtRisk};
+use crate::queries::exposure::{
+    AssessedBorrowers, ExposureFilter, ExposureReader, LinkedDocuments, LoanAtRisk,
+};
 use crate::{ArrearsMonitor, ReadContext, SubjectScan, decode_row, read_for_stream, requests};
 
 /// The scan pauses while this many look-ups wait for their log, so that it leaves room for checks.
@@ -83,9 +85,14 @@ impl ExposureExport {
         let context = &scanner.context;
         let started_at = context.now();
         let mut logged = DistinctTags::default();
+        let customers = SubjectScan::customers(&context.store, ROWS_PER_STEP);
+        let linked = scanner.rows(customers, LinkedDocuments::default(), |_, linked, rows| {
+            rows.iter().try_for_each(|row| linked.add(row))?;
+            Ok(Vec::new())
+        });
         let mut scan = BookScan {
             loans: SubjectScan::loans(&context.store, ROWS_PER_STEP),
-            borrowers: AssessedBorrowers::default(),
+            borrowers: AssessedBorrowers::new(linked.await?),
             totals: Totals {
                 mild: self.filter.include_mild.then(Total::default),
                 ..Totals::default()

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>interlock</groupId>
   <artifactId>interlock-java</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Interlock for Java</name>
   <description>The client library, and an example service that uses it.</description>

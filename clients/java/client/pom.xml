@@ -6,7 +6,7 @@
   <parent>
     <groupId>interlock</groupId>
     <artifactId>interlock-java</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>interlock-client</artifactId>
   <name>Interlock client</name>

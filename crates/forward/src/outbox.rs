@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use backon::ExponentialBackoff;
-use interlock_record::saturating_i64;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -113,7 +112,7 @@ impl<'a, D: Destination> Outbox<'a, D> {
         self.start_save();
         metrics
             .pending
-            .set(saturating_i64(self.unacknowledged.len()));
+            .set(self.unacknowledged.len().try_into().unwrap_or(i64::MAX));
         let has_room = self.unacknowledged.len() < MAX_PENDING;
         let next_retry = if self.has_slot() {
             self.retries.keys().next().map(|(at, _)| *at)

@@ -11,7 +11,6 @@ use backon::ExponentialBackoff;
 use interlock_client::v1::watch_decisions_response::Kind;
 use interlock_client::view::ErrorReason;
 use interlock_client::{Error, Start, v1};
-use interlock_record::saturating_i64;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 use tracing::{info, warn};
@@ -221,7 +220,7 @@ impl<'a> Source<'a> {
         self.cursor = Some(cursor.clone());
         self.metrics
             .held
-            .set(saturating_i64(self.mirror.held().len()));
+            .set(self.mirror.held().len().try_into().unwrap_or(i64::MAX));
         // With the old cursor, a restart withholds the same changes. Also, a webhook's first checkpoint
         // lifts the measures of all customers that were not sent.
         if !self.mirror.needs_snapshot() {
@@ -252,7 +251,7 @@ impl<'a> Source<'a> {
         self.metrics.node_ready.set(health.readiness.ready.into());
         self.metrics
             .outdated
-            .set(saturating_i64(health.outdated_customers));
+            .set(health.outdated_customers.try_into().unwrap_or(i64::MAX));
         if self.health.as_ref() == Some(&health) {
             return;
         }

@@ -35,6 +35,7 @@ const LAYERS: &[&str] = &[
     "replication::accept",
     "decide",
     "publish",
+    "member::rows",
     "member::outbox",
     "member::mailbox",
     "member::acts",

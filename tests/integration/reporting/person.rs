@@ -161,7 +161,7 @@ async fn it_has_everything_on_the_person_and_nothing_on_others() {
             .iter()
             .filter(|it| it.act == "REPORT")
             .count(),
-        3
+        4
     );
 }
 

@@ -6,6 +6,6 @@ pub(super) mod loans;
 pub(super) mod mailbox;
 pub(super) mod outbox;
 pub(super) mod placeholders;
-mod rows;
+pub(super) mod rows;
 pub(super) mod trim;
 pub(super) mod writes;

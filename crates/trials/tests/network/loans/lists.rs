@@ -219,18 +219,21 @@ fn a_routine_call_takes_past_states_of_a_punctual_loan_but_not_its_first_sharing
         ..batch(others(1..3, 5))
     });
     assert_eq!((past[0].is_routine, past[1].is_routine), (true, false));
-    assert_eq!(lender.loan("M-1").expect("it is stored").history.len(), 2);
+    assert_eq!(
+        lender.loan("M-1").expect("it is stored").row.history.len(),
+        2
+    );
 
     let mut shared = others(0..1, 20);
     shared[0].state.granted_at = Some(day(18).micros());
-    let before = lender.loan("M-0");
+    let before = lender.loan("M-0").map(|it| it.row);
     let outcomes = lender.submit(LoanBatch {
         is_routine_only: true,
         ..batch(shared)
     });
     assert_eq!(outcomes[0].result, LoanResult::Refused);
     assert!(outcomes[0].statements.is_empty());
-    assert_eq!(lender.loan("M-0"), before);
+    assert_eq!(lender.loan("M-0").map(|it| it.row), before);
 }
 
 #[test]

@@ -27,13 +27,15 @@ impl Planner<'_> {
     /// Whether the plan only stores the loan's report.
     pub(super) fn only_stores(&self, planned: &PlannedLoan) -> bool {
         let outcome = &self.plan.outcomes[planned.reports.main];
+        let sharing = |row: &LoanRow| (row.is_private, row.grant.map(|it| it.granted_at));
+
         outcome.result == LoanResult::Stored
             && outcome.statements.is_empty()
             && outcome.caveat.is_none()
             && outcome.warnings.is_empty()
             && outcome.similar_cases.is_empty()
             && outcome.imports.is_empty()
-            && planned.loan.row.is_private == planned.loan.stored.is_private
+            && sharing(&planned.loan.row) == sharing(&planned.loan.stored)
             && planned.loan.tags().all(|tag| !self.planned.concern(tag))
     }
 }

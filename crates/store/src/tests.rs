@@ -13,7 +13,7 @@ const ID: [u8; STORE_ID_BYTES] = *b"a store!";
 
 fn put(ledger: &dyn Ledger, column: Column, key: &[u8]) -> Changes {
     let mut draft = Draft::new(ledger);
-    draft.put_key(column, key.to_vec());
+    draft.put_key(column, key);
     draft.into_changes()
 }
 

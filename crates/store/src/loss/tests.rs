@@ -29,7 +29,7 @@ fn commit(store: &Store, entries: u64) {
             journal,
             ..CountersRow::default()
         };
-        draft.put(MetaKey::Counters.bytes().to_vec(), &counters);
+        draft.put(MetaKey::Counters.bytes(), &counters);
         let changes = draft.into_changes();
         store.commit(&changes).unwrap();
     }

@@ -68,14 +68,14 @@ fn the_key_of_a_deleted_row_is_gone_from_every_file_including_the_manifest() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(dir.path(), ID).unwrap();
     let tag = &canary(1)[..32];
-    commit(&store, |draft| draft.put_key(Column::Local, tag.to_vec()));
+    commit(&store, |draft| draft.put_key(Column::Local, tag));
     store.compact().unwrap();
     assert!(
         files_with(dir.path(), tag)
             .iter()
             .any(|name| name.starts_with("MANIFEST"))
     );
-    commit(&store, |draft| draft.remove(Column::Local, tag.to_vec()));
+    commit(&store, |draft| draft.remove(Column::Local, tag));
     store.destroy(&[(Column::Local, Vec::new())]).unwrap();
     assert_eq!(files_with(dir.path(), tag), Vec::<String>::new());
 }

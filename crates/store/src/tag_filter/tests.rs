@@ -25,7 +25,7 @@ fn finish(builder: &mut TagFilterBuilder) {
 /// Writes as a leader does, or as a standby does.
 fn write(store: &Store, column: Column, numbers: std::ops::Range<usize>, is_standby: bool) {
     let mut draft = Draft::new(store);
-    numbers.for_each(|it| draft.put_key(column, tag(it).0.to_vec()));
+    numbers.for_each(|it| draft.put_key(column, tag(it).0));
     let changes = draft.into_changes();
     if is_standby {
         store.apply(changes.iter())
@@ -98,7 +98,7 @@ fn a_preview_sees_its_own_rows() {
     let (_directory, store, mut builder) = open();
     finish(&mut builder);
     let mut draft = Draft::new(&store);
-    draft.put_key(Column::Local, tag(1).0.to_vec());
+    draft.put_key(Column::Local, tag(1).0);
     let preview = store.with_changes(draft.into_changes());
     assert!(store.lacks_tag(tag(1)) && !preview.lacks_tag(tag(1)));
     assert_eq!(

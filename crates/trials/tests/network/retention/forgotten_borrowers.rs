@@ -420,15 +420,12 @@ fn the_first_sweep_removes_what_is_left_of_an_erased_flag() {
         .expect("two statements");
     left.remove_evidence(subject(1), (known.statements[0].position, flag))
         .expect("memory");
-    left.put(
-        subject(1).0.to_vec(),
-        &world.row::<LocalRow>(1).expect("a notice"),
-    );
+    left.put(subject(1).0, &world.row::<LocalRow>(1).expect("a notice"));
     let decided = DecisionRow {
         applied_since: Some(1),
         ..DecisionRow::default()
     };
-    left.put(subject(1).0.to_vec(), &decided);
+    left.put(subject(1).0, &decided);
     world.publish(erase(flag), &[]);
     world.finalise();
     world.lone.ledger.commit(&left.into_changes());
@@ -478,7 +475,7 @@ fn a_lifted_action_stays_void_until_no_older_one_is_left() {
     // As a lift by a bare tag leaves it, which voids older actions under the identifier's other tags.
     let mut draft = Draft::new(&world.lone.ledger);
     draft.put(
-        subject(1).0.to_vec(),
+        subject(1).0,
         &LocalRow {
             exemptions_from: 2,
             ..LocalRow::default()

@@ -90,7 +90,7 @@ fn a_restored_record_that_its_member_did_not_sign_is_refused() {
             }
             row.record = signed.encode();
             let mut draft = Draft::new(&good);
-            draft.put(&key, &row);
+            draft.put(key, &row);
             let changes = draft.into_changes();
             let mut ledger = good.clone();
             ledger.commit(&changes);

@@ -239,7 +239,7 @@ fn an_outdated_node_starts_with_a_newer_draft_and_votes_only_to_resolve_a_newer_
     let mut ledger = network.ledger(member(0)).clone();
     let mut changes = Draft::new(network.ledger(member(0)));
     changes.put(
-        MAILBOX_KEY.to_vec(),
+        MAILBOX_KEY,
         &MailboxRow {
             drafts,
             votes: Vec::new(),

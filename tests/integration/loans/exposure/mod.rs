@@ -416,6 +416,28 @@ async fn news_is_a_worse_measure_or_a_loan_that_was_not_listed_before() {
     registered.expect("the customer is valid");
     assert_eq!(it.news(since).await, ["registered"]);
 
+    // So can one that has the loan's document only as a tag.
+    it.report(ACME, [named(vec![passport(77)], it.current("by tag", 77))])
+        .await;
+    let acme = owner(&it.0.nodes[ACME]);
+    let loans = vec!["by tag".to_owned()];
+    let stored = acme.call(&v1::GetLoansRequest { loans }).await;
+    let tag = stored.expect("it answers").loans.remove(0).subject;
+    let by = Some(v1::subject::By::Tag(tag));
+    let customers = vec![v1::Customer {
+        reference: "C-2".to_owned(),
+        identifiers: vec![v1::Subject { by }, id_number(1)],
+        ..Default::default()
+    }];
+    let registration = v1::AddCustomersRequest {
+        customers,
+        ..Default::default()
+    };
+    acme.call(&registration)
+        .await
+        .expect("the customer is valid");
+    assert!(it.rows().await.contains_key("by tag"));
+
     let tomorrow = ExportExposureRequest {
         news_since: Some(timestamp(it.0.now().plus(Span::from_days(1)))),
         ..request()

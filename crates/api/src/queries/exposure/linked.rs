@@ -25,8 +25,12 @@ impl LinkedDocuments {
             return Ok(());
         }
         let customer: CustomerRow = decode_row(value)?;
-        if self.0.len() < MAX_TAGS && customer.documents().count() > 1 {
-            self.0.extend(customer.documents());
+        let identifiers = customer.identifier_tags(customer.epoch);
+        // One that was registered by its tag has no type, and may be a loan's document.
+        let documents = identifiers.iter().filter(|it| it.may_be_document());
+        let tags = documents.flat_map(|it| &it.all);
+        if self.0.len() < MAX_TAGS && tags.clone().count() > 1 {
+            self.0.extend(tags);
         }
         Ok(())
     }

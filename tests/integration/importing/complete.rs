@@ -151,6 +151,14 @@ async fn monthly_and_past_lists_need_no_preview_of_their_punctual_loans() {
         // The import had started before L-2 was previewed.
         let imports = node.ask("imports list").success();
         assert_eq!(imports["imports"][0]["file"]["items"], 1_199, "{imports}");
+
+        // A second run previews every row, and still recognises the import.
+        let again = nightly(node, days_ago, options, &list);
+        assert_eq!(rows(&again).1, [0, 1_198, 0, 1], "{again:?}");
+        assert_eq!(
+            node.ask("imports list").success()["imports"],
+            imports["imports"]
+        );
     }
 }
 

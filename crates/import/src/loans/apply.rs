@@ -282,7 +282,8 @@ impl Plan {
     pub(super) fn item_tree(&self) -> ItemTree {
         // In the file's order, the items are next to each other in memory.
         let loans = self.items.groups().map(|group| group[0]).sorted_unstable();
-        let accepted = loans.filter(|id| self.fate(*id) != RowOutcome::Refused);
+        let accepted = loans
+            .filter(|id| self.fate(*id) != RowOutcome::Refused || self.refused_items.contains(id));
         item_tree(accepted.map(|id| self.request([id].into_iter()).into_batch()))
     }
 

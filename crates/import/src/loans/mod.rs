@@ -158,6 +158,8 @@ pub struct Plan {
     queue: Vec<Queued>,
     /// The loans that are still to be sent without a preview.
     routine: Vec<ItemId>,
+    /// The refused loans that are items of the import all the same.
+    refused_items: BTreeSet<ItemId>,
     /// By item: whether the node has received its report.
     is_sent: Vec<bool>,
     /// Whether it is a complete list that the node does not have yet.

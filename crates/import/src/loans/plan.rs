@@ -60,6 +60,7 @@ impl LoanList {
             options,
             queue: Vec::new(),
             routine: Vec::new(),
+            refused_items: BTreeSet::new(),
         };
         let Options {
             as_of,
@@ -94,10 +95,12 @@ impl LoanList {
         ids.retain(|id| plan.fate(*id) == RowOutcome::Applied);
         let listed = ids.len();
         let may_ease = plan.input.mapping.check_easing(plan.input.name());
+        let mut seemed_routine = Vec::new();
         if is_unattended && may_ease.is_ok() && !(lacks_flags || correction) {
-            plan.set_aside_routine(node, &mut ids, &standing).await?;
+            seemed_routine = plan.set_aside_routine(node, &mut ids, &standing).await?;
         }
         let superseded = plan.preview(node, &ids, now, progress).await?;
+        plan.match_unpreviewed_import(node, seemed_routine).await?;
         plan.skip_if_imported(node).await?;
         plan.warn_of_date_and_quota(superseded * 2 > listed, now);
 

@@ -16,16 +16,17 @@ use crate::node::{MAX_BATCH, one_each};
 use crate::progress::Meter;
 use crate::read::{ItemId, hash};
 use crate::send::pipeline::{MAX_GROUP, batch_timeout, send_together};
-use crate::{Error, OnProgress, Stage};
+use crate::send::session::imports_of;
+use crate::{Error, OnProgress, RowOutcome, Stage};
 
 impl Plan {
-    /// Moves the loans that seem routine out of `ids`, if a sample of them mostly is.
+    /// Moves the loans that seem routine out of `ids`, if a sample of them mostly is. Otherwise, returns them.
     pub(super) async fn set_aside_routine(
         &mut self,
         node: &Client,
         ids: &mut Vec<ItemId>,
         standing: &StandingFlags,
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<ItemId>, Error> {
         let needs_preview = |id: ItemId| {
             self.loan(id).status != LoanStatus::Current || standing.has(self.items.key(id))
         };
@@ -36,16 +37,34 @@ impl Plan {
             .iter()
             .partition(|id| previewed.contains(&borrower(**id)));
         if routine.len() <= MAX_BATCH {
-            return Ok(());
+            return Ok(Vec::new());
         }
 
         let step = routine.len().div_ceil(MAX_BATCH);
         let sample: Vec<_> = routine.iter().copied().step_by(step).collect();
         let outcomes = self.preview_batch(node, &sample).await?.outcomes;
-        if outcomes.iter().filter(|it| it.routine).count() * 2 > sample.len() {
-            self.planned.others += routine.len() as u64;
-            self.routine = routine;
-            *ids = others;
+        if outcomes.iter().filter(|it| it.routine).count() * 2 <= sample.len() {
+            return Ok(routine);
+        }
+
+        self.planned.others += routine.len() as u64;
+        self.routine = routine;
+        *ids = others;
+        Ok(Vec::new())
+    }
+
+    /// Recognises an earlier run that set these loans aside. Its items include those that were refused afterwards.
+    pub(super) async fn match_unpreviewed_import(
+        &mut self,
+        node: &Client,
+        previewed: Vec<ItemId>,
+    ) -> Result<(), Error> {
+        let is_refused = |id: &ItemId| self.fate(*id) == RowOutcome::Refused;
+        self.refused_items = previewed.into_iter().filter(is_refused).collect();
+        if !self.refused_items.is_empty()
+            && imports_of(node, &self.item_tree().root()).await?.is_empty()
+        {
+            self.refused_items.clear();
         }
         Ok(())
     }

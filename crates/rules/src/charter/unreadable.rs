@@ -41,10 +41,9 @@ impl Outline {
             let mut number = |key| table.require(key)?.whole(1..=u64::from(u32::MAX));
             let version = number("version")?;
             let rules = number("rules")?;
-            let narrow = |number| saturating_u32(number);
             let outline = Self {
-                version: narrow(version),
-                rules: narrow(rules),
+                version: saturating_u32(version),
+                rules: saturating_u32(rules),
                 previous: table.require("previous")?.parse()?,
                 issued_at: table.require("issued_at")?.parse()?,
             };

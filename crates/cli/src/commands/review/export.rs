@@ -1,6 +1,6 @@
 //! `interlock export`.
 
-use std::io::{self, BufWriter, IsTerminal as _};
+use std::io::{self, BufWriter};
 use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
@@ -250,8 +250,8 @@ impl ExportArgs {
         let file = path.map(PrivateFile::create).transpose()?;
 
         let node = self.node.connect().await?;
-        // Rows on a terminal show the progress themselves.
-        let is_silent = file.is_some() || !io::stdout().is_terminal();
+        // A terminal, or the reader of a pipe, may be printing the rows.
+        let is_silent = file.is_some() || Path::new("/dev/stdout").is_file();
         let _spinner = is_silent.then(|| progress::spinner("exporting"));
         let mut export = Export::start(&node, request).await?;
         let was_ready = export.source().readiness.ready;

@@ -29,7 +29,7 @@ const MIN_TIMEOUT: Duration = Duration::from_hours(24);
 
 /// Verify every record in the log, recompute all decisions, and compare them with the node's. Exits
 /// with code 1 on any difference. For a stopped node, pass --data and --charter. Needs disk space
-/// for a temporary copy of the store.
+/// for a temporary copy of the store. Waits a day for a running node, unless --timeout is longer.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:

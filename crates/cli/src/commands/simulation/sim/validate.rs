@@ -107,7 +107,7 @@ impl Validate {
                     table.row(cells(case, &row));
                 }
             }
-            output.flush()?;
+            progress::suspend(|| output.flush())?;
         }
         spinner.finish_and_clear();
 

@@ -305,7 +305,10 @@ impl EvidenceReader<'_> {
     /// The records that peers have returned, if their feed is known.
     fn returned(self) -> Result<Option<(FeedId, ReturnedRow)>> {
         let returned = row::<ReturnedRow>(self.ledger, MetaKey::Returned.bytes())?;
-        Ok(returned.and_then(|it| Some((FeedId::new(self.member, it.feed?), it))))
+        Ok(returned.and_then(|it| {
+            let feed = FeedId::new(self.member, it.feed?);
+            Some((feed, it))
+        }))
     }
 
     /// Whether a statement is a repayment or a sale that ends the latest flag of a loan.

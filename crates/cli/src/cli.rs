@@ -21,6 +21,7 @@ use crate::commands::{
 };
 use crate::exit::{self, say_as_program};
 use crate::output::{Format, Output};
+use crate::progress;
 use crate::screen;
 
 /// The options that may stand before the command. Each takes a value.
@@ -196,6 +197,7 @@ pub(crate) fn block_on(
             }
             let _ = stop.send(());
             tokio::time::sleep(TIME_TO_YIELD).await;
+            progress::hide();
             say_as_program(INTERRUPTED);
             std::process::exit(Exit::Interrupted as i32);
         });

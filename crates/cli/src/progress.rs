@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
+use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 static SHOWN: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
@@ -45,4 +45,10 @@ pub(crate) fn start(bar: ProgressBar, template: &str) -> ProgressBar {
 /// Hides the indicators while `write` prints a message.
 pub(crate) fn suspend<T>(write: impl FnOnce() -> T) -> T {
     SHOWN.suspend(write)
+}
+
+/// Removes the indicators for good, before an exit that drops none of them.
+pub(crate) fn hide() {
+    let _ = SHOWN.clear();
+    SHOWN.set_draw_target(ProgressDrawTarget::hidden());
 }

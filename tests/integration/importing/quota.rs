@@ -1,12 +1,16 @@
 //! Loan lists that exceed the quota.
 
 use std::fmt::Write as _;
+use std::io::{BufRead as _, BufReader};
+use std::process::Stdio;
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
-use super::{LIST, import, moves, person, rows, with_quota};
+use super::{LIST, day, import, moves, person, rows, with_quota};
 use crate::support::consortium::run;
 use crate::support::governed::{said, word};
+use crate::support::node::program;
 
 #[tokio::test]
 async fn the_most_urgent_reports_go_first_and_a_fifth_of_the_quota_stays_free() {
@@ -65,6 +69,31 @@ async fn waiting_sends_the_whole_list_without_a_held_record() {
         (0, [5, 0, 0, 0])
     );
     assert_eq!(acme.status().await.held_records, 0);
+}
+
+#[tokio::test]
+async fn an_interrupted_import_says_how_to_finish_it() {
+    let consortium = with_quota("3/12h").await;
+    let acme = &consortium.nodes[0];
+    let list = "loan,id_number,days_overdue\nA,#1,40\nB,#2,40\nC,#3,40\nD,#4,40\nE,#5,40\n";
+    let advice = "run the same command again to finish";
+    let first = import(acme, &format!("{LIST} @1"), list);
+    assert!(!first.stderr.contains(advice), "{first:?}");
+
+    let mut importing = program()
+        .args(LIST.split(' '))
+        .args([&day(1), "--wait", "--node", &acme.api()])
+        .arg(acme.path("table.csv"))
+        .stderr(Stdio::piped())
+        .spawn()
+        .expect("the program starts");
+    let stderr = BufReader::new(importing.stderr.take().expect("it is piped"));
+    let mut lines = stderr.lines().map_while(Result::ok);
+    assert!(lines.any(|it| it.contains("wait")));
+
+    kill_process(Pid::from_child(&importing), Signal::INT).expect("it runs");
+    assert!(lines.any(|it| it.contains(advice)));
+    assert_eq!(importing.wait().expect("it is our child").code(), Some(6));
 }
 
 #[tokio::test]

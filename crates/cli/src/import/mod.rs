@@ -251,6 +251,22 @@ pub(crate) fn progress_bar() -> impl Fn(Progress) + Sync {
     }
 }
 
+/// Awaits the sending of an import, and says how to continue if Ctrl-C drops it.
+pub(crate) async fn resumable<T>(sending: impl Future<Output = T>) -> T {
+    struct Advice;
+
+    impl Drop for Advice {
+        fn drop(&mut self) {
+            say("some rows may be imported: run the same command again to finish the import");
+        }
+    }
+
+    let advice = Advice;
+    let result = sending.await;
+    std::mem::forget(advice);
+    result
+}
+
 /// A regular file that is not gzipped, and so need not be held in memory.
 fn streamable(path: &Path) -> Option<File> {
     if path.as_os_str() == "-" || !path.is_file() {

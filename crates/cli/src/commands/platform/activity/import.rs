@@ -13,7 +13,7 @@ use interlock_tables::Zone;
 use serde::Serialize;
 
 use crate::client::NodeArgs;
-use crate::import::{ImportArgs, Reading, Summary, failure, history, progress_bar};
+use crate::import::{ImportArgs, Reading, Summary, failure, history, progress_bar, resumable};
 use crate::output::Output;
 use crate::term::term;
 use crate::times::{self, Told as _, TypedTime};
@@ -96,7 +96,9 @@ impl Import {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
             match plan.undoes {
                 Some(id) => _ = history::undo(&node, id).await?,
-                None => plan.apply(&node, &progress_bar()).await.map_err(failure)?,
+                None => resumable(plan.apply(&node, &progress_bar()))
+                    .await
+                    .map_err(failure)?,
             }
         }
         self.table.finish(output, &summary(&plan))

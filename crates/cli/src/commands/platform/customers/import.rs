@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::client::NodeArgs;
 use crate::exit::say;
-use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, say_pending};
+use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, resumable, say_pending};
 use crate::output::Output;
 
 /// Import this platform's customer list.
@@ -91,7 +91,9 @@ impl Import {
             say_pending(plan.find_pending(&node).await.map_err(failure)?);
         } else {
             self.table.confirm(&summary(&plan), plan.is_empty()).await?;
-            plan.apply(&node, &progress_bar()).await.map_err(failure)?;
+            resumable(plan.apply(&node, &progress_bar()))
+                .await
+                .map_err(failure)?;
         }
         for group in &plan.changes.groups_without_limit {
             say(&format!(

@@ -19,7 +19,7 @@ use serde::Serialize;
 
 use crate::client::{NodeArgs, duration};
 use crate::exit::say;
-use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, say_pending};
+use crate::import::{ImportArgs, Reading, Summary, failure, progress_bar, resumable, say_pending};
 use crate::output::Output;
 use crate::term::term;
 
@@ -162,11 +162,11 @@ impl Import {
         self.table
             .confirm(&summary(&plan, plan.planned), plan.is_empty())
             .await?;
-        plan.apply(&node, now(), &progress_bar())
+        resumable(plan.apply(&node, now(), &progress_bar()))
             .await
             .map_err(failure)?;
         if self.wait {
-            wait(&mut plan, &node).await?;
+            resumable(wait(&mut plan, &node)).await?;
         }
 
         let exit = self.table.finish(output, &summary(&plan, plan.sent))?;

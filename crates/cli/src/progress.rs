@@ -47,7 +47,7 @@ pub(crate) fn suspend<T>(write: impl FnOnce() -> T) -> T {
     SHOWN.suspend(write)
 }
 
-/// Removes the indicators for good, before an exit that drops none of them.
+/// Permanently hides the indicators, before an exit that runs no destructors.
 pub(crate) fn hide() {
     let _ = SHOWN.clear();
     SHOWN.set_draw_target(ProgressDrawTarget::hidden());

@@ -20,6 +20,7 @@ use crate::commands::{
     SimulationCommand,
 };
 use crate::exit::{self, say_as_program};
+use crate::import;
 use crate::output::{Format, Output};
 use crate::progress;
 use crate::screen;
@@ -182,7 +183,6 @@ pub(crate) fn block_on(
     command: impl Future<Output = anyhow::Result<Exit>>,
 ) -> anyhow::Result<Exit> {
     const TIME_TO_YIELD: Duration = Duration::from_millis(500);
-    const INTERRUPTED: &str = "interrupted";
 
     let runtime = Runtime::new().context("cannot start the runtime")?;
     runtime.block_on(async {
@@ -198,19 +198,27 @@ pub(crate) fn block_on(
             let _ = stop.send(());
             tokio::time::sleep(TIME_TO_YIELD).await;
             progress::hide();
-            say_as_program(INTERRUPTED);
-            std::process::exit(Exit::Interrupted as i32);
+            std::process::exit(exit::report(&interruption()) as i32);
         });
 
         // Pinned, so that its clean-up begins only after the watchdog has ended.
         let command = pin!(command);
         let result = tokio::select! {
             done = command => done,
-            _ = stopped => Err(Failure::new(Exit::Interrupted, INTERRUPTED).into()),
+            _ = stopped => Err(interruption()),
         };
         watchdog.abort();
         result
     })
+}
+
+fn interruption() -> anyhow::Error {
+    let message = if import::is_unfinished() {
+        "interrupted, and some rows may be imported: run the same command again to finish the import"
+    } else {
+        "interrupted"
+    };
+    Failure::new(Exit::Interrupted, message).into()
 }
 
 #[cfg(test)]

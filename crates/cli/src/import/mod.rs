@@ -11,6 +11,7 @@ use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context as _, Result};
 use clap::Args;
@@ -251,20 +252,19 @@ pub(crate) fn progress_bar() -> impl Fn(Progress) + Sync {
     }
 }
 
-/// Awaits the sending of an import, and says how to continue if Ctrl-C drops it.
+static IS_SENDING: AtomicBool = AtomicBool::new(false);
+
+/// Awaits the sending of an import, during which [`is_unfinished`] holds.
 pub(crate) async fn resumable<T>(sending: impl Future<Output = T>) -> T {
-    struct Advice;
-
-    impl Drop for Advice {
-        fn drop(&mut self) {
-            say("some rows may be imported: run the same command again to finish the import");
-        }
-    }
-
-    let advice = Advice;
+    IS_SENDING.store(true, Ordering::Relaxed);
     let result = sending.await;
-    std::mem::forget(advice);
+    IS_SENDING.store(false, Ordering::Relaxed);
     result
+}
+
+/// Whether an exit now would leave an import half done.
+pub(crate) fn is_unfinished() -> bool {
+    IS_SENDING.load(Ordering::Relaxed)
 }
 
 /// A regular file that is not gzipped, and so need not be held in memory.

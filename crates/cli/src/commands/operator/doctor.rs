@@ -12,7 +12,7 @@ use itertools::Itertools as _;
 use serde::Serialize;
 
 use crate::output::Output;
-use crate::{language, screen};
+use crate::{language, progress, screen};
 
 /// Diagnose a node: what is wrong, why it matters, and how to fix it.
 ///
@@ -49,10 +49,13 @@ struct Summary {
 
 impl Doctor {
     pub(crate) async fn run(self, output: &mut Output) -> anyhow::Result<Exit> {
+        let spinner = progress::spinner("examining");
         let (mut findings, readiness) = examine(&self.config).await?;
         if self.production {
             examine_production(&self.config, &mut findings).await?;
         }
+        drop(spinner);
+
         if screen::is_for_people() && !output.is_json() {
             findings.retain(|finding| !finding.is_summarised);
         }

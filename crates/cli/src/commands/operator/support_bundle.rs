@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::exit::say;
 use crate::output::Output;
-use crate::version;
+use crate::{progress, version};
 
 /// Collect a node's diagnostics in one file for support.
 ///
@@ -58,7 +58,8 @@ impl SupportBundle {
         let out = self.out.unwrap_or_else(|| file_name(now()));
         let file = create_private_file(&out)?;
 
-        let bundle = Bundle::gather(&self.config, self.unit, self.since, version::LONG).await?;
+        let gathering = Bundle::gather(&self.config, self.unit, self.since, version::LONG);
+        let bundle = progress::during("collecting", gathering).await?;
         bundle.write(file)?;
 
         for (name, why) in &bundle.missing {

@@ -17,6 +17,7 @@ use serde::Serialize;
 use crate::client::{NodeArgs, SubjectArgs};
 use crate::exit::{say, say_as_program};
 use crate::output::Output;
+use crate::progress;
 use crate::screen;
 use crate::term::{term, wire};
 use crate::view::{Render as _, lost_data, time_or_dash};
@@ -99,6 +100,7 @@ impl Watch {
             customers: self.customers,
             ..Default::default()
         };
+        let mut spinner = Some(progress::spinner("catching up"));
         let mut follower = node.follow(decisions_from(start, request)).await?;
 
         let colour = if screen::has_colours(&io::stdout()) {
@@ -151,6 +153,7 @@ impl Watch {
                 ));
             }
 
+            drop(spinner.take());
             let is_event = matches!(line.message, Update::Event(_));
             if output.is_json() {
                 output.json(&line)?;

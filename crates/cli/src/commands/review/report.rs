@@ -123,7 +123,8 @@ impl ReportCommand {
                 };
 
                 let node = common.node.connect().await?;
-                let report = PersonReport::fetch(&node, &request).await?;
+                let report =
+                    progress::during("searching", PersonReport::fetch(&node, &request)).await?;
                 common.readiness.check_source(&report.source)?;
                 for limitation in &report.limitations {
                     say(&format!(

@@ -7,11 +7,11 @@ use interlock_engine::ledger::rows::{CheckRow, LoanRow};
 use interlock_engine::ledger::{Column, Ledger, LedgerError, MemoryLedger, Row, loan_key, row};
 use interlock_engine::local::{Actor, CounterUse, IdentifierTags, LocalSettings, RegistrationKind};
 use interlock_engine::replica::{
-    CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, Input, LoanBatch, LoanReport,
-    OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
+    BatchLimits, CounterEntry, CustomerDraft, CustomerIdentifier, CustomersChange, Input,
+    LoanBatch, LoanReport, OBSERVED_WHEN_SIGNED, Replica, SaltedDraft, Seed, SigningPrecondition,
 };
 use interlock_record::{Flag, IdType, Measure, Reason, Span, Statement, SubjectTag, Time};
-use interlock_trials::consortium::{Consortium, Shape, feed};
+use interlock_trials::consortium::{Consortium, Shape, feed, member};
 use interlock_trials::network::START_MICROS;
 use interlock_trials::random_statements::hard_flag;
 use interlock_trials::raw_signer::RawSigner;
@@ -303,8 +303,8 @@ fn an_overdue_loan() {
     );
 }
 
-#[test]
-fn a_customer_with_two_identifiers() {
+/// Registers customers with two identifiers each.
+fn customers() -> Input {
     let customer = |number: usize| CustomerDraft {
         placeholders: Vec::new(),
         reference: format!("C-{number}"),
@@ -324,11 +324,37 @@ fn a_customer_with_two_identifiers() {
         kind: RegistrationKind::Update,
         person: Actor::node(),
     };
+    Input::write(1, change)
+}
+
+#[test]
+fn a_customer_with_two_identifiers() {
     assert_work(
-        Input::write(1, change),
+        customers(),
         Work {
             reads: 5,
             writes: 3,
+            decisions: 0,
+            allocations: 30,
+        },
+    );
+}
+
+#[test]
+fn a_new_policy_only_passes_over_the_tags_of_customers_without_evidence() {
+    let charter = Consortium::amendment(
+        &consortium().charter,
+        start().plus(Span::from_days(1)),
+        |text| text.replace("points = 40", "points = 41"),
+        &[member(0), member(1)],
+    );
+    let amendment = Input::ApplyCharter { ticket: 1, charter };
+    assert_work_after(
+        vec![customers()],
+        (amendment, BatchLimits::DEFAULT.step_revisits),
+        Work {
+            reads: 1,
+            writes: 0,
             decisions: 0,
             allocations: 30,
         },

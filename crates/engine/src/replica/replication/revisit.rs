@@ -10,14 +10,16 @@
 //! "All" are the subjects with evidence, local state or a decision. A subject that is new meanwhile
 //! is decided under the new conditions anyway.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use interlock_record::mutants::{Mutant, mutated};
 use interlock_record::{FeedId, Position, Statement, SubjectTag};
 use interlock_rules::charter::Charters;
 
-use crate::ledger::rows::RevisitRow;
-use crate::ledger::{Column, Draft, Ledger, MetaKey, RECALL_TASKS, Result, end_of_prefix, row};
+use crate::ledger::rows::{LocalRow, RevisitRow, StoredRow as _};
+use crate::ledger::{
+    Column, Draft, KEYS_END, Ledger, MetaKey, RECALL_TASKS, Result, end_of_prefix, row,
+};
 use crate::replica::evidence::index::{subject_of, subjects_flagged_in, touch_later_disputes};
 use crate::replica::replication::erasure::update_erased;
 use crate::replica::replication::recalls::{begin_recall, continue_recalls};
@@ -101,13 +103,20 @@ fn mark_waiting(work: &mut Work<'_>) -> Result<()> {
 /// Marks the next of all subjects; after the last one the row is removed.
 fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result<()> {
     let subjects = next_subjects(&work.draft, &all.next, room)?;
-    work.touched.extend(&subjects);
-    if all.is_for(RevisitCause::Settings) {
-        work.changes_now.extend(&subjects);
+    // Most subjects are customers of whom nothing is known. No charter changes that.
+    let is_for_charter = all.causes == [RevisitCause::Charter as u32];
+    for (&subject, &is_known) in &subjects {
+        if is_known || !is_for_charter {
+            work.touched.insert(subject);
+        }
     }
+    if all.is_for(RevisitCause::Settings) {
+        work.changes_now.extend(subjects.keys());
+    }
+
     let key = MetaKey::Revisit.bytes().to_vec();
-    match subjects.last() {
-        Some(last) if subjects.len() == room => {
+    match subjects.last_key_value() {
+        Some((last, _)) if subjects.len() == room => {
             all.next = last.0.to_vec();
             all.next.push(0);
             work.draft.put(key, &all);
@@ -120,29 +129,42 @@ fn revisit_next(mut all: RevisitRow, room: usize, work: &mut Work<'_>) -> Result
     Ok(())
 }
 
-/// The next subjects with evidence, local state or a decision; at most `most`.
-fn next_subjects(ledger: &dyn Ledger, from: &[u8], most: usize) -> Result<BTreeSet<SubjectTag>> {
-    let mut subjects = BTreeSet::new();
-    for column in [Column::Evidence, Column::Local, Column::Decisions] {
-        subjects.extend(next_subjects_in(column, ledger, from, most)?);
-    }
-    while subjects.len() > most {
-        subjects.pop_last();
+/// The next subjects with local state, evidence or a decision; at most `most`. The value says whether
+/// anything is known of one, other than the customers that have it.
+fn next_subjects(
+    ledger: &dyn Ledger,
+    from: &[u8],
+    most: usize,
+) -> Result<BTreeMap<SubjectTag, bool>> {
+    let mut subjects = BTreeMap::new();
+    let mut to = KEYS_END.to_vec();
+    for column in [Column::Local, Column::Evidence, Column::Decisions] {
+        for (subject, row) in next_subjects_in(column, ledger, from, &to, most)? {
+            let is_known = column != Column::Local || !LocalRow::decode(&row)?.is_membership_only();
+            *subjects.entry(subject).or_default() |= is_known;
+        }
+        if let Some(&excess) = subjects.keys().nth(most) {
+            subjects.split_off(&excess);
+        }
+        if let Some(last) = subjects.keys().nth(most - 1) {
+            to = end_of_prefix(&last.0);
+        }
     }
     Ok(subjects)
 }
 
-/// The next subjects with a row in this column; at most `most`.
+/// The next subjects in this column, each with its first row; at most `most`.
 fn next_subjects_in(
     column: Column,
     ledger: &dyn Ledger,
     from: &[u8],
+    to: &[u8],
     most: usize,
-) -> Result<Vec<SubjectTag>> {
+) -> Result<Vec<(SubjectTag, Vec<u8>)>> {
     let mut subjects = Vec::new();
     let mut from = from.to_vec();
-    while subjects.len() < most {
-        let rows = ledger.range_from(column, &from, most - subjects.len())?;
+    while subjects.len() < most && from.as_slice() < to {
+        let rows = ledger.range(column, &from, to, most - subjects.len())?;
         let Some((last, _)) = rows.last() else { break };
         // Further rows of a subject have longer keys. They are skipped at once.
         from = match last.split_at_checked(size_of::<SubjectTag>()) {
@@ -150,8 +172,8 @@ fn next_subjects_in(
             _ => [last.as_slice(), &[0]].concat(),
         };
         subjects.extend(
-            rows.iter()
-                .filter_map(|(key, _)| SubjectTag::from_slice(key)),
+            rows.into_iter()
+                .filter_map(|(key, row)| Some((SubjectTag::from_slice(&key)?, row))),
         );
     }
     Ok(subjects)

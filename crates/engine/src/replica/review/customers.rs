@@ -7,10 +7,7 @@ use interlock_record::{Measure, Time};
 use super::announced::ROWS_PER_PAGE;
 use super::forecast::ForecastReplica;
 use super::{ReviewBudget, ReviewError};
-use crate::ledger::rows::CustomerRow;
-use crate::ledger::{
-    CUSTOMERS, Column, Ledger as _, Result, decode_all, end_of_prefix, reference_of_key,
-};
+use crate::ledger::Result;
 use crate::local::{Account, AppliedReason, ApplyInputs, MeasureMoves, Mode};
 
 /// How customers' measures differ at one time. It counts only the people whom the draft affects.
@@ -55,34 +52,14 @@ impl<'a> CustomerComparison<'a> {
         mut forecasts: [ForecastReplica<'a>; 2],
         budget: &mut ReviewBudget<'_>,
     ) -> Result<Self, ReviewError> {
-        let mut from = CUSTOMERS.to_vec();
-        let end = end_of_prefix(CUSTOMERS);
-        let mut references = Vec::new();
-        loop {
-            let rows = forecasts[0]
-                .ledger
-                .range(Column::Local, &from, &end, ROWS_PER_PAGE)?;
-            let Some((last, _)) = rows.last() else {
-                return Ok(Self {
-                    forecasts,
-                    references,
-                });
-            };
-            from = [last.as_slice(), &[0]].concat();
-
-            let customers = decode_all::<CustomerRow>(&rows)?;
-            let tags: Vec<_> = customers.iter().flat_map(CustomerRow::subjects).collect();
-            let mut decided = BTreeSet::new();
-            for forecast in &mut forecasts {
-                decided.extend(forecast.follow(&tags, budget)?);
-            }
-
-            for ((key, _), customer) in rows.iter().zip(&customers) {
-                if customer.subjects().any(|tag| decided.contains(&tag)) {
-                    references.extend(reference_of_key(key).map(str::to_owned));
-                }
-            }
+        let mut references = BTreeSet::new();
+        for forecast in &mut forecasts {
+            forecast.follow_customers(&mut references, budget)?;
         }
+        Ok(Self {
+            forecasts,
+            references: references.into_iter().collect(),
+        })
     }
 
     /// Advances both forecasts to `at`, and compares them.

@@ -2,14 +2,16 @@
 //!
 //! It decides only on customers' tags. No other tag affects them, not even through the brake.
 
+use std::collections::BTreeSet;
+
 use interlock_record::{SubjectTag, Time};
 use interlock_rules::charter::Charters;
 use interlock_rules::timeline::Perspective;
 
-use super::announced::ScheduleEvaluator;
+use super::announced::{ROWS_PER_PAGE, ScheduleEvaluator};
 use super::{ReviewBudget, ReviewError, ReviewedNode};
-use crate::ledger::rows::{DecisionRow, LocalRow};
-use crate::ledger::{ForecastLedger, Result};
+use crate::ledger::rows::{DecisionRow, LocalRow, StoredRow as _};
+use crate::ledger::{Column, ForecastLedger, Ledger as _, Result};
 use crate::local::LocalSettings;
 use crate::replica::Replica;
 use crate::replica::replication::revisit::{RevisitCause, revisit, revisit_all};
@@ -67,25 +69,39 @@ impl<'a> ForecastReplica<'a> {
         &self.replica.decisions.settings
     }
 
-    /// Sets the timers of these tags, and returns those that have a decision.
-    pub(super) fn follow(
+    /// Sets the timers of the customers who have a decision, and adds them to `references`.
+    pub(super) fn follow_customers(
         &mut self,
-        tags: &[SubjectTag],
+        references: &mut BTreeSet<String>,
         budget: &mut ReviewBudget<'_>,
-    ) -> Result<Vec<SubjectTag>, ReviewError> {
-        let mut decided = Vec::new();
-        self.step(budget, |_, work| {
-            for &tag in tags {
-                if let Some(decision) = work.draft.row::<DecisionRow>(&tag.0)? {
-                    let due = decision.due.and_then(Time::from_micros);
-                    work.timers.extend(due.map(|due| (due, tag)));
-                    decided.push(tag);
+    ) -> Result<(), ReviewError> {
+        let mut from = Vec::new();
+        loop {
+            let rows = self
+                .ledger
+                .range_from(Column::Decisions, &from, ROWS_PER_PAGE)?;
+            let Some((last, _)) = rows.last() else {
+                return Ok(());
+            };
+            from = [last.as_slice(), &[0]].concat();
+
+            self.step(budget, |_, work| {
+                for (key, decision) in &rows {
+                    let Some(tag) = SubjectTag::from_slice(key) else {
+                        continue;
+                    };
+                    let local = work.draft.row::<LocalRow>(key)?.unwrap_or_default();
+                    if !local.customers.is_empty() {
+                        let due = DecisionRow::decode(decision)?.due;
+                        let due = due.and_then(Time::from_micros);
+                        work.timers.extend(due.map(|due| (due, tag)));
+                        references.extend(local.customers.into_iter().map(|it| it.reference));
+                    }
                 }
-            }
-            work.write_decided();
-            Ok(())
-        })?;
-        Ok(decided)
+                work.write_decided();
+                Ok(())
+            })?;
+        }
     }
 
     /// Fires every timer up to `end`, each at its own time. Returns whether the brake was ever engaged.

@@ -174,7 +174,8 @@ impl ReviewedNode<'_> {
         // A pending policy comes forward too, so that it is not attributed to the draft.
         let [old, new] = [self.charters, changed]
             .map(|it| it.with_policy_brought_forward(effective_at, self.now));
-        let without = ForecastReplica::start(self, Some(old), budget)?;
+        let is_pending = self.charters.newest().effective_from > Some(self.now);
+        let without = ForecastReplica::start(self, is_pending.then_some(old), budget)?;
         let with = ForecastReplica::start(self, Some(new), budget)?;
         let borrowers = compare_borrowers([&without, &with], self.now, budget)?;
         let customers = CustomerComparison::new([without, with], budget)?

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use interlock_engine::ledger::{Result, decision_of};
-use interlock_engine::replica::{SubjectEvidence, case_number, may_have_number, notice_ref};
+use interlock_engine::replica::{SubjectEvidence, case_and_notice, may_have_number};
 use interlock_record::{Position, StatementId, SubjectTag, Time};
 use interlock_rules::timeline::{EvaluationContext, Explanation, explain};
 use interlock_wire::{timestamp, v1};
@@ -119,11 +119,14 @@ impl ReadContext {
             let Some(id) = StatementId::from_slice(&flag.statement) else {
                 continue;
             };
-            flag.notice_ref = notice_ref(&self.store, &local, id)?.unwrap_or_default();
-            if !known.contains_key(&flag.case_ref)
-                && may_have_number(&local, &flag.case_ref)
-                && let Some(case) = case_number(&self.store, &local, id)?
-            {
+            let lacks_case =
+                !known.contains_key(&flag.case_ref) && may_have_number(&local, &flag.case_ref);
+            if !lacks_case && local.notices.is_empty() {
+                continue;
+            }
+            let (case, notice) = case_and_notice(&self.store, &local, id)?;
+            flag.notice_ref = notice.unwrap_or_default();
+            if let Some(case) = case.filter(|_| lacks_case) {
                 known.insert(flag.case_ref.clone(), case);
             }
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use interlock_engine::ledger::rows::{CheckPage, CheckRow, DecisionRow, LocalRow, PackedLoanRow};
-use interlock_engine::ledger::{Column, LedgerError, reference_of_key};
+use interlock_engine::ledger::{Column, LedgerError, Row, reference_of_key};
 use interlock_node::checks::recorded_check;
 use interlock_record::{Span, SubjectTag};
 use interlock_wire::{ErrorReason, refusal, v1};
@@ -26,33 +26,31 @@ type Part = v1::ExportResponse;
 
 pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
     let scan = SubjectScan::new(&scanner.context.store, Column::Decisions, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, (), |context, (), rows| {
+    let read = |context: &ReadContext, rows: &[Row]| {
         let mut found = Vec::new();
         for (key, value) in rows {
             if let Some(subject) = SubjectTag::from_slice(key) {
                 found.extend(exported_decision(context, subject, &decode_row(value)?)?);
             }
         }
-        Ok(chunked(found, |part| &mut part.decisions))
-    });
-    sent.await.map(|()| Part::default())
+        Ok(found)
+    };
+    scanner.list(scan, |part| &mut part.decisions, read).await
 }
 
 pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
     let scan = SubjectScan::customers(&scanner.context.store, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, (), |context, (), rows| {
-        let mut found = Vec::new();
-        for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
-            found.extend(exported_customer(context, reference)?);
-        }
-        Ok(chunked(found, |part| &mut part.decisions))
-    });
-    sent.await.map(|()| Part::default())
+    let read = |context: &ReadContext, rows: &[Row]| {
+        rows.iter()
+            .filter_map(|(key, _)| exported_customer(context, reference_of_key(key)?).transpose())
+            .collect()
+    };
+    scanner.list(scan, |part| &mut part.decisions, read).await
 }
 
 pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part, Status> {
     let scan = SubjectScan::new(&scanner.context.store, Column::Evidence, ROWS_PER_STEP);
-    let sent = scanner.rows(scan, period, |context, period, rows| {
+    let read = move |context: &ReadContext, rows: &[Row]| {
         let mut found = Vec::new();
         for subject in involving_me(context, rows) {
             let (subject, known) = subject?;
@@ -61,7 +59,7 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
                 .into_iter()
                 .filter(|history| {
                     history.flag.as_ref().is_some_and(|flag| {
-                        flag.issuer == context.me.as_str() && is_within(flag.time, *period)
+                        flag.issuer == context.me.as_str() && is_within(flag.time, period)
                     })
                 });
             found.extend(own.map(|flag| v1::FlagHistory {
@@ -69,9 +67,9 @@ pub(super) async fn flags(scanner: Scanner<Part>, period: Period) -> Result<Part
                 ..flag
             }));
         }
-        Ok(chunked(found, |part| &mut part.flags))
-    });
-    sent.await.map(|_| Part::default())
+        Ok(found)
+    };
+    scanner.list(scan, |part| &mut part.flags, read).await
 }
 
 pub(super) async fn stale_loans(

@@ -1,6 +1,8 @@
 //! Runs a long read in steps, and sends what each step finds.
 
 use std::ops::Range;
+use std::panic::resume_unwind;
+use std::thread;
 use std::time::Duration;
 
 use interlock_engine::ledger::{LedgerError, Row};
@@ -152,7 +154,7 @@ impl<M: Part> Scanner<M> {
         &self,
         scan: SubjectScan,
         state: S,
-        read: fn(&ReadContext, &mut S, &[Row]) -> Found<M>,
+        read: impl Fn(&ReadContext, &mut S, &[Row]) -> Found<M> + Copy + Send + 'static,
     ) -> Result<S, Status> {
         let scanned = self.repeat((scan, state), move |context, (scan, state)| {
             Some(
@@ -162,6 +164,26 @@ impl<M: Part> Scanner<M> {
             )
         });
         Ok(scanned.await?.1)
+    }
+
+    /// Sends what `read` finds in each row of a scan, in their order. Two threads share the rows, because
+    /// each needs several more reads.
+    pub(super) async fn list<T: Send + 'static>(
+        &self,
+        scan: SubjectScan,
+        list: fn(&mut M) -> &mut Vec<T>,
+        read: impl Fn(&ReadContext, &[Row]) -> Found<T> + Copy + Send + Sync + 'static,
+    ) -> Result<M, Status> {
+        let sent = self.rows(scan, (), move |context, (), rows| {
+            let (first, second) = rows.split_at(rows.len() / 2);
+            thread::scope(|scope| {
+                let rest = scope.spawn(|| read(context, second));
+                let mut found = read(context, first)?;
+                found.extend(rest.join().unwrap_or_else(|panic| resume_unwind(panic))?);
+                Ok(chunked(found, list))
+            })
+        });
+        sent.await.map(|()| M::default())
     }
 
     /// Passes the journal entries with these numbers to `read`, except accepted statements.

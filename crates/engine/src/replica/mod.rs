@@ -38,7 +38,7 @@ pub use publish::import_claims::UndoScope;
 pub use publish::preview::{RecallPreview, preview_recall, recall_statements};
 pub use publish::{
     ActivityChange, ActivityState, DisputeRole, MAX_SIMULATED_FLAGS, OwnActivity,
-    SigningPrecondition, StoredActivity, activities_of_case, activity_case, case_number,
+    SigningPrecondition, StoredActivity, activities_of_case, activity_case, case_and_notice,
     is_restart_blocked, may_have_number, notice_ref, numbered_activities, own_case_number,
     seal_case_number,
 };

@@ -20,7 +20,7 @@ use crate::ledger::{
 use crate::replica::evidence::index::known_statement;
 use crate::replica::evidence::known::is_digest;
 use crate::replica::publish::activities::activity_case;
-use crate::replica::publish::cases::{case_number, flag_case_number, hash_of, keep_flag_case};
+use crate::replica::publish::cases::{case_and_notice, flag_case_number, hash_of, keep_flag_case};
 use crate::replica::step::work::Work;
 
 /// Sealed case numbers, by the salts of their statements.
@@ -112,7 +112,7 @@ pub fn own_case_number(ledger: &dyn Ledger, id: StatementId) -> Result<Option<St
                 {
                     if matches!(row.placed()?.statement, Statement::Flag(it) if it.case_ref == flag.case_ref)
                     {
-                        case = case_number(ledger, &local, row.id)?;
+                        (case, _) = case_and_notice(ledger, &local, row.id)?;
                     }
                 }
             }

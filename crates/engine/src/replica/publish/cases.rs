@@ -13,7 +13,7 @@ use interlock_record::{
 
 use crate::ledger::rows::{CaseRow, LocalRow, NoticeRow};
 use crate::ledger::{Ledger, Result, evidence_of};
-use crate::replica::evidence::index::{KnownStatement, known_statement, salt_of};
+use crate::replica::evidence::index::{KnownStatement, known_statement};
 use crate::replica::evidence::known::{case_digest, history_digest, is_case, is_history_of};
 use crate::replica::publish::SaltedStatement;
 use crate::replica::publish::activity_cases::{SealedCases, seal_case_number};
@@ -119,19 +119,21 @@ fn was_signed(case: &str, subject: SubjectTag, feeds: &Feeds, work: &Work<'_>) -
     Ok(false)
 }
 
-/// The case number that is sealed under a flag of this member, if there is one. `local` is its subject's row.
+/// The case number and the notice's reference that are sealed under a flag of this member, where it has
+/// them. `local` is its subject's row.
 ///
 /// # Errors
 /// [`LedgerError`](crate::ledger::LedgerError).
-pub fn case_number(
+pub fn case_and_notice(
     ledger: &dyn Ledger,
     local: &LocalRow,
     flag: StatementId,
-) -> Result<Option<String>> {
-    Ok(known_statement(ledger, flag)?.and_then(|known| flag_case_number(&known, local)))
+) -> Result<(Option<String>, Option<String>)> {
+    let known = known_statement(ledger, flag)?;
+    Ok(known.map_or_default(|it| (flag_case_number(&it, local), flag_notice(&it, local))))
 }
 
-/// As [`case_number`], for a flag whose record has been read.
+/// The case number of a flag whose record has been read.
 pub(super) fn flag_case_number(known: &KnownStatement, local: &LocalRow) -> Option<String> {
     let (salt, statement) = known.kept()?;
     let Statement::Flag(flag) = Statement::reread(statement)? else {
@@ -193,12 +195,14 @@ pub fn notice_ref(
     if local.notices.is_empty() {
         return Ok(None);
     }
-    let Some(salt) = salt_of(ledger, flag)? else {
-        return Ok(None);
-    };
+    Ok(case_and_notice(ledger, local, flag)?.1)
+}
+
+fn flag_notice(known: &KnownStatement, local: &LocalRow) -> Option<String> {
+    let (salt, _) = known.kept()?;
     let digest = digest_of(&salt);
-    let notice = local.notices.iter().find(|notice| notice.flag == digest);
-    Ok(notice.and_then(|notice| open_under(&notice_key(&salt), &notice.sealed)))
+    let notice = local.notices.iter().find(|notice| notice.flag == digest)?;
+    open_under(&notice_key(&salt), &notice.sealed)
 }
 
 /// Removes the case number and the notice that were sealed under a flag's salt.

@@ -59,7 +59,7 @@ pub use answers::is_restart_blocked;
 pub(crate) use attestation::{audit_name, recall_detail};
 pub(crate) use blocked::is_same_notice;
 pub(crate) use cases::remove_sealed_under;
-pub use cases::{case_number, notice_ref};
+pub use cases::{case_and_notice, notice_ref};
 pub(crate) use disowned::denies_loan;
 pub use dispute_copies::DisputeRole;
 pub(crate) use fan_out::{FanOut, withdrawal};

@@ -16,6 +16,4 @@ pub(crate) use records::{RecalledSubjects, SearchLimits, recalled_subjects, subj
 pub use subject_evidence::{SubjectEvidence, subject_evidence};
 pub(crate) use subject_evidence::{add_evidence, subject_evidence_by};
 pub use targets::subject_of;
-pub(crate) use targets::{
-    KnownStatement, Target, TargetKind, known_statement, put_target, salt_of, target,
-};
+pub(crate) use targets::{KnownStatement, Target, TargetKind, known_statement, put_target, target};

@@ -81,14 +81,6 @@ pub(crate) fn target(ledger: &dyn Ledger, id: StatementId) -> Result<Option<Targ
     }))
 }
 
-/// The salt of a statement, unless its content is missing or destroyed.
-///
-/// # Errors
-/// [`LedgerError`](crate::ledger::LedgerError).
-pub(crate) fn salt_of(ledger: &dyn Ledger, id: StatementId) -> Result<Option<[u8; SALT_BYTES]>> {
-    Ok(known_statement(ledger, id)?.and_then(|known| Some(known.kept()?.0)))
-}
-
 /// A statement's row, and its record.
 pub(crate) struct KnownStatement {
     pub key: Vec<u8>,

@@ -66,12 +66,7 @@ pub(super) fn assert_commands_work(deployment: &Deployment) {
 
     // `filtered_by_borrower`, of the look-up log. One line has the only look-up of this identifier.
     let device = "--device tablet-1 --device tablet-2";
-    // A node that is too busy to answer within seconds makes the list incomplete.
-    let attempts =
-        (0..3).map(|_| deployment.ask_released("a", &format!("audit lookup-log {device}")));
-    let mut answered = attempts.filter(|it| it.code != Some(4));
-    let logged = answered.next().expect("every node answers").success();
-    assert_eq!(logged["apply"], "NONE");
+    assert_eq!(ask(&format!("audit lookup-log {device}"))["apply"], "NONE");
 
     // `filtered_by_borrower`, of flags
     let flags = ask(&format!("flag get {BORROWER}"));

@@ -1,7 +1,7 @@
 //! The program at a terminal: what it shows to people, and what it asks them.
 
 use std::fs;
-use std::io::Write as _;
+use std::io::{self, BufRead, BufReader, Write as _};
 use std::process::{Command, Stdio};
 
 use interlock_wire::v1;
@@ -39,6 +39,13 @@ pub(crate) fn typing(mut terminal: Command, input: &str) -> ProgramExit {
     drop(keyboard);
     exit.stdout = exit.stdout.replace('\r', "");
     exit
+}
+
+/// Reads a terminal up to the first line, or redrawn line, that has this text.
+#[track_caller]
+pub(crate) fn wait_until_shown(screen: &mut impl BufRead, text: &str) {
+    let mut lines = screen.split(b'\r').map_while(Result::ok);
+    assert!(lines.any(|it| String::from_utf8_lossy(&it).contains(text)));
 }
 
 /// Asks a node while somebody types `input`.
@@ -411,4 +418,26 @@ fn the_log_of_a_node_has_colours_unless_they_are_refused() {
             "{variable}={value}: {seen}"
         );
     }
+}
+
+#[test]
+fn ctrl_c_ends_a_blocked_command_and_leaves_no_spinner() {
+    let directory = tempfile::tempdir().expect("it can be made");
+    let config = directory.path().join("node.toml");
+    // Nobody writes to it, so reading it blocks.
+    let made = Command::new("mkfifo").arg(&config).status();
+    assert!(made.expect("it starts").success());
+
+    let mut running = terminal(&["node", "doctor", "--config", &config.to_string_lossy()])
+        .env("TERM", "xterm")
+        .spawn()
+        .expect("`script` of util-linux is there");
+    let mut screen = BufReader::new(running.stdout.take().expect("it is piped"));
+    wait_until_shown(&mut screen, "examining");
+
+    let keyboard = running.stdin.as_mut().expect("it is piped");
+    keyboard.write_all(b"\x03").expect("it reads");
+    let rest = io::read_to_string(screen).expect("it is text");
+    assert!(rest.ends_with("interlock: interrupted\r\n"), "{rest:?}");
+    assert_eq!(running.wait().expect("it is our child").code(), Some(6));
 }

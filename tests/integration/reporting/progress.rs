@@ -1,8 +1,12 @@
 //! Commands that read the whole store show that they are working, but only on a terminal.
 
+use std::io::{self, BufReader};
 use std::process::Command;
 
+use rustix::process::Signal;
+
 use super::found;
+use crate::program::terminal::{terminal, wait_until_shown};
 use crate::support::node::program;
 
 #[tokio::test]
@@ -24,6 +28,14 @@ async fn long_commands_show_progress_on_a_terminal_and_nowhere_else() {
         ("report results --out FILE.html", "counting"),
         ("store backup --out FILE.backup", "backing up"),
         ("audit recompute", "recomputing"),
+        (
+            "node support-bundle --config node.toml --out FILE.tar.gz",
+            "collecting",
+        ),
+        (
+            "report person --device d-1 --purpose access --consent K-1 --out FILE.htm",
+            "searching",
+        ),
         ("audit --verify", "verifying"),
         ("issuers", "reading flags"),
         ("flag recall --cause ERROR --since 1d --dry-run", "planning"),
@@ -36,4 +48,21 @@ async fn long_commands_show_progress_on_a_terminal_and_nowhere_else() {
         let shown = run(Command::new("script").args(options));
         assert!(shown.contains(progress), "{line}: {shown}");
     }
+}
+
+#[tokio::test]
+async fn a_recomputation_outlasts_the_timeout() {
+    let consortium = found(&["acme"]).run(1).await;
+    let node = &consortium.nodes[0];
+    node.signal(Signal::STOP);
+    let mut running = terminal(&["audit", "recompute", "--timeout", "500ms"])
+        .envs([("INTERLOCK_NODE", node.api().as_str()), ("TERM", "xterm")])
+        .spawn()
+        .expect("it starts");
+    let mut screen = BufReader::new(running.stdout.take().expect("it is piped"));
+    wait_until_shown(&mut screen, "00:00:01 recomputing");
+
+    node.signal(Signal::CONT);
+    let rest = io::read_to_string(screen).expect("it is text");
+    assert!(running.wait().expect("it is our child").success(), "{rest}");
 }

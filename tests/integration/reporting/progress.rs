@@ -60,7 +60,10 @@ async fn a_recomputation_outlasts_the_timeout() {
         .spawn()
         .expect("it starts");
     let mut screen = BufReader::new(running.stdout.take().expect("it is piped"));
-    wait_until_shown(&mut screen, "00:00:01 recomputing");
+    // The spinner turns five times a second.
+    for _ in 0..6 {
+        wait_until_shown(&mut screen, "recomputing");
+    }
 
     node.signal(Signal::CONT);
     let rest = io::read_to_string(screen).expect("it is text");

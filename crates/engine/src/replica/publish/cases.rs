@@ -195,7 +195,7 @@ pub fn notice_ref(
     if local.notices.is_empty() {
         return Ok(None);
     }
-    Ok(case_and_notice(ledger, local, flag)?.1)
+    Ok(known_statement(ledger, flag)?.and_then(|it| flag_notice(&it, local)))
 }
 
 fn flag_notice(known: &KnownStatement, local: &LocalRow) -> Option<String> {

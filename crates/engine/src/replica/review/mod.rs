@@ -171,7 +171,8 @@ impl ReviewedNode<'_> {
             return Ok(None);
         }
         let bytes = budget.bytes;
-        // A pending policy comes forward too, so that it is not attributed to the draft.
+        // A pending policy comes forward too, so that it is not attributed to the draft. Without one,
+        // the stored decisions are already right.
         let [old, new] = [self.charters, changed]
             .map(|it| it.with_policy_brought_forward(effective_at, self.now));
         let is_pending = self.charters.newest().effective_from > Some(self.now);

@@ -59,7 +59,7 @@ impl SupportBundle {
         let file = create_private_file(&out)?;
 
         let gathering = Bundle::gather(&self.config, self.unit, self.since, version::LONG);
-        let bundle = progress::during("collecting", gathering).await?;
+        let bundle = progress::during("collecting", Box::pin(gathering)).await?;
         bundle.write(file)?;
 
         for (name, why) in &bundle.missing {

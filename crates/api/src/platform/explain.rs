@@ -126,7 +126,7 @@ impl ReadContext {
             }
             let (case, notice) = case_and_notice(&self.store, &local, id)?;
             flag.notice_ref = notice.unwrap_or_default();
-            if let Some(case) = case.filter(|_| lacks_case) {
+            if lacks_case && let Some(case) = case {
                 known.insert(flag.case_ref.clone(), case);
             }
         }

@@ -41,9 +41,11 @@ pub(super) async fn decisions(scanner: Scanner<Part>) -> Result<Part, Status> {
 pub(super) async fn customers(scanner: Scanner<Part>) -> Result<Part, Status> {
     let scan = SubjectScan::customers(&scanner.context.store, ROWS_PER_STEP);
     let read = |context: &ReadContext, rows: &[Row]| {
-        rows.iter()
-            .filter_map(|(key, _)| exported_customer(context, reference_of_key(key)?).transpose())
-            .collect()
+        let mut found = Vec::new();
+        for reference in rows.iter().filter_map(|(key, _)| reference_of_key(key)) {
+            found.extend(exported_customer(context, reference)?);
+        }
+        Ok(found)
     };
     scanner.list(scan, |part| &mut part.decisions, read).await
 }

@@ -12,9 +12,8 @@ use interlock_torture::consortium::{Consortium, Workspace, own_directory, settle
 use interlock_torture::node::Node;
 use interlock_wire::v1::platform_client::PlatformClient;
 use rustix::process::Signal;
-use tonic::transport::{Channel, Endpoint};
 
-use crate::harness::api::channels;
+use crate::harness::api::{Backend, Link};
 use crate::harness::borrowers::{Applicants, MEASURE, check_answer};
 use crate::harness::callers::{Caller, drive};
 use crate::harness::cpu::Processes;
@@ -108,7 +107,7 @@ impl Cluster {
             &deployment.nodes()[2],
         ];
         for node in [embedded, leader] {
-            flag_borrowers(node.connect().await?, FLAGGED).await?;
+            flag_borrowers(&node.url(), FLAGGED).await?;
         }
 
         let flags = [
@@ -122,7 +121,7 @@ impl Cluster {
             ("look-ups at a standby, local", local, ">= 0.9"),
             ("look-ups at a standby, linearizable", standby, ""),
         ];
-        let lookup = |channel| Lookups(PlatformClient::new(channel), Applicants::mixed(FLAGGED));
+        let lookup = |link| Lookups(link, Applicants::mixed(FLAGGED));
         let busy = [
             ("look-ups while flags arrive, embedded", embedded, ""),
             ("look-ups while flags arrive, leader", leader, ""),
@@ -145,7 +144,7 @@ impl Cluster {
             rows.push(Row::of("  answered as degraded", degraded, "calls"));
         }
 
-        let flag = |channel| Flags::new(channel, 1);
+        let flag = |link| Flags::new(link, 1);
         let load = Load {
             callers: 256,
             caller: flag,
@@ -159,7 +158,7 @@ impl Cluster {
 
 struct Load<C> {
     callers: usize,
-    caller: fn(Channel) -> C,
+    caller: fn(Link) -> C,
     /// Whether each node also gets [`ARRIVING_FLAGS`].
     flags_arrive: bool,
     /// See [`Case::deferring`].
@@ -174,15 +173,16 @@ impl<C: Caller> Load<C> {
         deployment: &Deployment,
         nodes: &[(&str, &Node, &'static str)],
     ) -> anyhow::Result<Vec<Row>> {
-        replicated(deployment).await?;
         let mut cases = Vec::new();
         for (_, node, _) in nodes {
-            let channels = channels(&Endpoint::from_shared(node.url())?, self.callers).await?;
-            let mut callers = channels.into_iter().map(self.caller).collect();
+            let backend = Backend::register(&node.url()).await?;
+            replicated(deployment).await?;
+            let links = backend.links(self.callers).await?;
+            let mut callers = links.into_iter().map(self.caller).collect();
             let case = Case::new(async move |budget| {
                 let calls = drive(&mut callers, budget);
                 let mut turn = if self.flags_arrive {
-                    Flags::during(node.url(), (1, ARRIVING_FLAGS), calls)
+                    Flags::during(backend.clone(), (1, ARRIVING_FLAGS), calls)
                         .await?
                         .0
                 } else {
@@ -209,13 +209,14 @@ impl<C: Caller> Load<C> {
 }
 
 /// Look-ups that also count degraded answers.
-struct Lookups(PlatformClient<Channel>, Applicants);
+struct Lookups(Link, Applicants);
 
 impl Caller for Lookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let borrower = self.1.pick();
-        let request = lookup_request(vec![borrower.subject()]);
-        let answer = self.0.lookup(request).await?.into_inner();
+        let request = self.0.request(lookup_request(vec![borrower.subject()]));
+        let mut client = PlatformClient::new(self.0.channel.clone());
+        let answer = client.lookup(request).await?.into_inner();
         if !answer
             .freshness
             .and_then(|it| it.readiness)

@@ -21,7 +21,7 @@ use interlock_wire::v1::customers_client::CustomersClient;
 use interlock_wire::v1::platform_client::PlatformClient;
 use tonic::transport::Channel;
 
-use crate::harness::api::connect;
+use crate::harness::api::{Backend, connect};
 use crate::harness::borrowers::Borrower;
 use crate::harness::cpu::Processes;
 use crate::harness::fill::subject;
@@ -75,7 +75,8 @@ impl Console {
         open_disputes(channel.clone()).await?;
         let (console, host) = start(&self.interlock, &node)?;
         let mut browser = Browser::connect(host).await?;
-        let token = node.token(&[v1::Role::Review, v1::Role::Dispute]).await?;
+        let roles = [v1::Role::Review, v1::Role::Dispute];
+        let token = Backend::with_roles(&node.url(), &roles).await?.token;
         let started = Instant::now();
         browser.submit("/sign-in", format!("token={token}")).await?;
         let first = Row::spans("signing in, and the first Today", vec![started.elapsed()]);

@@ -13,10 +13,10 @@ use interlock_torture::consent::check_request;
 use interlock_wire::counter::MAX_PEOPLE;
 use interlock_wire::v1::activities_client::ActivitiesClient;
 use interlock_wire::v1::{self, subject::By};
-use tonic::transport::Channel;
 
 pub(crate) use self::database::Database;
 use self::deployment::Deployment;
+use crate::harness::api::Link;
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::Caller;
 use crate::harness::measurement::{Measured, Schedule};
@@ -201,11 +201,11 @@ enum Device {
 }
 
 /// Checks of new borrowers.
-struct Checks(ActivitiesClient<Channel>, Device);
+struct Checks(Link, Device);
 
 impl Caller for Checks {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        let Self(client, device) = self;
+        let Self(link, device) = self;
         let borrower = Borrower::next();
         let mut identifiers = vec![borrower.subject()];
         if *device != Device::None {
@@ -226,7 +226,8 @@ impl Caller for Checks {
             });
         }
 
-        let request = check_request(identifiers, borrower.case_ref());
+        let request = link.request(check_request(identifiers, borrower.case_ref()));
+        let mut client = ActivitiesClient::new(link.channel.clone());
         let answer = client.check_application(request).await?.into_inner();
 
         ensure!(

@@ -10,7 +10,7 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use tonic::transport::Channel;
 
 use crate::benchmarks::results::{self, Results};
-use crate::harness::api::connect;
+use crate::harness::api::Link;
 use crate::harness::callers::Caller as _;
 use crate::harness::cpu::resident_bytes;
 use crate::harness::load::{Applications, flag_borrowers, look_up_borrowers};
@@ -34,8 +34,9 @@ impl Exposure {
         let loans = self.book.subjects;
         let flagged = loans.div_ceil(LOANS_PER_FLAG);
         let (node, _) = self.book.start(2).await?;
-        let channel = connect(&node.url()).await?;
-        flag_borrowers(connect(&node.peers()[0].url()).await?, flagged).await?;
+        let link = node.socket.link().await?;
+        let channel = link.channel.clone();
+        flag_borrowers(&node.peers()[0].url(), flagged).await?;
         node.process().idle().await?;
         let in_force = async || look_up_borrowers(channel.clone(), flagged).await;
         settled("all measures take effect", in_force).await?;
@@ -46,13 +47,13 @@ impl Exposure {
         let export = Case::repeating(async || {
             let fetching = tokio::spawn(fetch(channel.clone(), loans, flagged));
             while during.is_empty() || !fetching.is_finished() {
-                during.push(timed_check(channel.clone()).await?);
+                during.push(timed_check(link.clone()).await?);
                 most_memory = most_memory.max(resident_bytes(node.process_id())?);
             }
             fetching.await?
         });
         let results = Case::repeating(async || Ok(results::fetch(channel.clone()).await?.1));
-        let idle = Case::repeating(async || timed_check(channel.clone()).await);
+        let idle = Case::repeating(async || timed_check(link.clone()).await);
         let [export, results, idle] = schedule.compare([export, results, idle]).await?;
 
         let results = results.latency("  floor: results");
@@ -94,9 +95,9 @@ async fn fetch(channel: Channel, loans: u64, flagged: u64) -> anyhow::Result<Dur
     Ok(begun.elapsed())
 }
 
-async fn timed_check(channel: Channel) -> anyhow::Result<Duration> {
+async fn timed_check(link: Link) -> anyhow::Result<Duration> {
     tokio::time::sleep(CHECK_INTERVAL).await;
     let begun = Instant::now();
-    Applications::new(channel).call().await?;
+    Applications::new(link).call().await?;
     Ok(begun.elapsed())
 }

@@ -41,7 +41,7 @@ pub(crate) struct Follow {
 impl Follow {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let start = self.tail().await?;
-        flag_borrowers(connect(&self.node).await?, self.flags).await?;
+        flag_borrowers(&self.node, self.flags).await?;
         let mut rows = Vec::new();
         for &followers in &self.followers {
             let case = |stuck| {

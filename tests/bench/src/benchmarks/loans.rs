@@ -9,6 +9,7 @@ use interlock_wire::v1;
 use interlock_wire::v1::loans_client::LoansClient;
 use tonic::transport::Channel;
 
+use crate::harness::api::Link;
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::Caller;
 use crate::harness::load::BATCH;
@@ -31,11 +32,9 @@ impl Loans {
         let node = OwnNode::fresh(&self.site, Tcp::Plain).await?;
         let mut rows = Vec::new();
         for (callers, per_call) in SHAPES {
-            let channels = node.channels(callers).await?;
-            let flags = node.flags(&channels, per_call);
-            let reports = channels
-                .into_iter()
-                .map(|it| LoanReports::new(it, per_call));
+            let links = node.socket.links(callers).await?;
+            let flags = node.flags(&links, per_call);
+            let reports = links.into_iter().map(|it| LoanReports::new(it, per_call));
             let reports = node.case(reports).deferring(NOTICE_DELAY);
             let [reports, flags] = schedule.compare([reports, flags]).await?;
             let flags = flags.rate("  floor: flags", "flags/s");
@@ -46,31 +45,43 @@ impl Loans {
     }
 }
 
-/// A caller, and the number of loans in each of its calls.
-pub(crate) struct LoanReports(LoansClient<Channel>, u64);
+/// `ReportLoans` for new, overdue loans.
+pub(crate) struct LoanReports {
+    client: LoansClient<Channel>,
+    link: Link,
+    per_call: u64,
+}
 
 impl LoanReports {
-    pub(crate) fn new(channel: Channel, per_call: u64) -> Self {
-        Self(LoansClient::new(channel), per_call)
+    pub(crate) fn new(link: Link, per_call: u64) -> Self {
+        Self {
+            client: LoansClient::new(link.channel.clone()),
+            link,
+            per_call,
+        }
     }
 }
 
 impl Caller for LoanReports {
     async fn call(&mut self) -> anyhow::Result<u64> {
-        let loans = Borrower::fresh(self.1)
+        let loans = Borrower::fresh(self.per_call)
             .map(|number| overdue(Borrower(number)))
             .collect();
         let request = v1::ReportLoansRequest {
             loans,
             ..Default::default()
         };
-        let answer = self.0.report_loans(request).await?.into_inner();
+        let answer = self
+            .client
+            .report_loans(self.link.request(request))
+            .await?
+            .into_inner();
         let failed = answer
             .outcomes
             .iter()
             .find(|it| it.result() != v1::LoanResult::Applied);
         ensure!(failed.is_none(), "a report was not applied: {failed:?}");
-        Ok(self.1)
+        Ok(self.per_call)
     }
 }
 

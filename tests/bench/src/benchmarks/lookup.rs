@@ -7,16 +7,13 @@ mod json;
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum};
-use interlock_wire::v1::Role;
 
 use self::json::{JsonEmptyCalls, JsonLookups};
-use crate::harness::api::connect;
+use crate::harness::api::Link;
 use crate::harness::borrowers::Applicants;
 use crate::harness::callers::drive;
 use crate::harness::http::HttpClient;
-use crate::harness::load::{
-    EmptyCalls, Flags, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups,
-};
+use crate::harness::load::{EmptyCalls, Flags, IN_FLIGHT, Lookups, Questions, StreamedLookups};
 use crate::harness::measurement::{Case, Schedule};
 use crate::harness::own_node::{NOTICE_DELAY, OwnNode, Site, Tcp};
 use crate::harness::samples::Row;
@@ -67,7 +64,7 @@ struct Run {
     schedule: Schedule,
     /// Over the Unix socket.
     plain: Link,
-    /// Over TCP, with TLS and a token.
+    /// Over TCP, with TLS.
     secure: Link,
 }
 
@@ -75,9 +72,8 @@ impl Lookup {
     pub(crate) async fn run(self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let node = OwnNode::fresh(&self.site, Tcp::Tls).await?;
         node.fill(self.subjects).await?;
-        let token = node.token(&[Role::Lookup]).await?;
-        let secure = Link::with_token(node.tcp.connect().await?, &token)?;
-        let plain = connect(&node.url()).await?.into();
+        let secure = node.tcp.link().await?;
+        let plain = node.socket.link().await?;
         let run = Run {
             node,
             subjects: self.subjects,
@@ -161,7 +157,7 @@ impl Run {
         ];
         let measured = self.schedule.compare(cases).await?;
         let mut rows = Vec::new();
-        for (transport, measured) in ["", ", TLS and token"].into_iter().zip(measured.chunks(3)) {
+        for (transport, measured) in ["", ", TLS"].into_iter().zip(measured.chunks(3)) {
             let empty = measured[2].rate("  floor: empty calls", "calls/s");
             for (form, lookups) in ["", ", brief"].into_iter().zip(measured) {
                 let row = lookups.rate(format!("{CALLERS} callers{transport}{form}"), "look-ups/s");
@@ -195,12 +191,7 @@ impl Run {
         let forms = [
             (1, "", &self.plain, self.questions()),
             (1, ", brief", &self.plain, self.questions().brief()),
-            (
-                1,
-                ", brief, TLS and token",
-                &self.secure,
-                self.questions().brief(),
-            ),
+            (1, ", brief, TLS", &self.secure, self.questions().brief()),
             (
                 PER_MESSAGE,
                 ", brief",
@@ -236,7 +227,7 @@ impl Run {
             let begun = Instant::now();
             let rate = (ARRIVING_BATCH, flags_per_second);
             let calls = drive(&mut lookups, budget);
-            let (turn, count) = Flags::during(self.node.url(), rate, calls).await?;
+            let (turn, count) = Flags::during(self.node.socket.clone(), rate, calls).await?;
             raised += count;
             took += begun.elapsed();
             Ok(turn)

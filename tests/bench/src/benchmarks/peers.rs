@@ -15,18 +15,16 @@ use clap::{Args, ValueEnum};
 use interlock_client::{Client, Options};
 use interlock_test_support::process::{Process, open_log};
 use interlock_torture::consortium::settled;
-use interlock_wire::v1::Role;
 
 use self::crowdsec::CrowdSec;
 use self::postgres::PostgreSql;
 use self::redis::Redis;
 use crate::benchmarks::lookup::{CALLERS, PER_MESSAGE};
-use crate::harness::api::channels;
 use crate::harness::borrowers::{Applicants, Borrower};
 use crate::harness::callers::{Caller, calling};
 use crate::harness::cpu::Processes;
 use crate::harness::load::{
-    BATCH, BATCH_CALLERS, ClientLookups, IN_FLIGHT, Link, Lookups, Questions, StreamedLookups,
+    BATCH, BATCH_CALLERS, ClientLookups, IN_FLIGHT, Lookups, Questions, StreamedLookups,
 };
 use crate::harness::measurement::{Case, Measured, Schedule};
 use crate::harness::own_node::{OwnNode, Site, Tcp};
@@ -83,7 +81,6 @@ trait Connection: Send + 'static {
 struct Servers {
     node: OwnNode,
     /// For the node's API over TCP.
-    token: String,
     postgres: PostgreSql,
     redis: Redis,
     crowdsec: CrowdSec,
@@ -96,7 +93,6 @@ impl Peers {
         let subjects = self.subjects;
         let node = OwnNode::fresh(&self.site, Tcp::Plain).await?;
         let servers = Servers {
-            token: node.token(&[Role::Lookup, Role::Flag]).await?,
             node,
             postgres: PostgreSql::start(&directory.join("postgres"), postgres::TABLE)?,
             redis: Redis::start(&directory.join("redis")).await?,
@@ -146,16 +142,17 @@ impl Servers {
     }
 
     async fn single_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let link = Link::with_token(self.node.tcp.connect().await?, &self.token)?;
+        let link = self.node.tcp.link().await?;
         let address = self
             .node
             .tcp
+            .node
             .uri()
             .to_string()
             .trim_end_matches('/')
             .parse()?;
         let options = Options {
-            token: Some(self.token.clone()),
+            token: Some(self.node.tcp.token.clone()),
             ..Options::default()
         };
         let client = Client::connect(&address, options).await?;
@@ -186,7 +183,7 @@ impl Servers {
     }
 
     async fn pipelined_lookups(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
-        let link = Link::with_token(self.node.tcp.connect().await?, &self.token)?;
+        let link = self.node.tcp.link().await?;
         let stream = async |questions| {
             anyhow::Ok(
                 self.node
@@ -252,9 +249,7 @@ impl Servers {
     async fn writes(&self, schedule: Schedule) -> anyhow::Result<Vec<Row>> {
         let mut cases = Vec::new();
         for (callers, per_call) in [(WRITERS, 1), (BATCH_CALLERS, BATCH)] {
-            let channels = channels(&self.node.tcp, callers).await?.into_iter();
-            let links = channels.map(|it| Link::with_token(it, &self.token));
-            let links = links.collect::<anyhow::Result<Vec<_>>>()?;
+            let links = self.node.tcp.links(callers).await?;
             cases.extend([
                 self.node.flags(&links, per_call),
                 writing(&self.postgres, callers, per_call).await?,

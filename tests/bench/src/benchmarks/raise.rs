@@ -28,9 +28,9 @@ impl Raise {
             &self.callers
         };
         for &callers in caller_counts {
-            let channels = node.channels(callers.into()).await?;
-            let flags = node.flags(&channels, 1);
-            let empty = node.case(channels.into_iter().map(EmptyCalls::new));
+            let links = node.socket.links(callers.into()).await?;
+            let flags = node.flags(&links, 1);
+            let empty = node.case(links.into_iter().map(|it| EmptyCalls::new(it.channel)));
             if callers == 1 {
                 let write = floor::store_writes(&self.site.directory)?;
                 let [flags, empty, write] = schedule.compare([flags, empty, write]).await?;
@@ -52,7 +52,7 @@ impl Raise {
         }
 
         if self.callers.is_empty() {
-            let batches = node.flags(&node.channels(BATCH_CALLERS).await?, BATCH);
+            let batches = node.flags(&node.socket.links(BATCH_CALLERS).await?, BATCH);
             let [batches] = schedule.compare([batches]).await?;
             let name = format!("flags, {BATCH_CALLERS} callers, batches of {BATCH}");
             rows.extend([

@@ -144,10 +144,11 @@ impl Load {
         subjects: u64,
     ) -> anyhow::Result<Case<'a>> {
         let is_single = self == Self::Flags;
-        let channels = node
-            .channels(if is_single { WRITERS } else { BATCH_CALLERS })
+        let links = node
+            .socket
+            .links(if is_single { WRITERS } else { BATCH_CALLERS })
             .await?;
-        let each = channels.iter().cloned();
+        let each = links.iter().cloned();
         Ok(match self {
             Self::Lookups | Self::Peppers | Self::Customers => {
                 node.fill(subjects).await?;
@@ -156,12 +157,11 @@ impl Load {
                     import(site, node, 0..subjects)?;
                     applicants = Applicants::all_flagged(subjects);
                 }
-                let link = channels[0].clone().into();
                 let questions = Questions::new(applicants);
-                node.case([StreamedLookups::open(&link, questions, IN_FLIGHT).await?])
+                node.case([StreamedLookups::open(&links[0], questions, IN_FLIGHT).await?])
             }
-            Self::Flags => node.flags(&channels, 1),
-            Self::Batches => node.flags(&channels, BATCH),
+            Self::Flags => node.flags(&links, 1),
+            Self::Batches => node.flags(&links, BATCH),
             Self::History => {
                 let callers = each.map(|it| Flags::new(it, BATCH).per_borrower(LOANS_PER_BORROWER));
                 node.case(callers).deferring(NOTICE_DELAY)
@@ -171,7 +171,7 @@ impl Load {
                 .deferring(NOTICE_DELAY),
             Self::Ingest => {
                 let receiver = Processes::one(process_id(&node.peers()[0])?);
-                node.flags(&channels[..1], BATCH).served_by(receiver)
+                node.flags(&links[..1], BATCH).served_by(receiver)
             }
             Self::Import => Case::new(async move |_| import(site, node, Borrower::fresh(subjects)))
                 .served_by(node.process()),
@@ -186,7 +186,7 @@ impl Load {
 /// A feed arrives in order, so a last flag shows that the peers have received all of it.
 async fn check_delivery(node: &OwnNode) -> anyhow::Result<()> {
     for peer in node.peers() {
-        Flags::new(connect(&node.url()).await?, 1)
+        Flags::new(node.socket.link().await?, 1)
             .raise(0..1, "")
             .await?;
         in_force(connect(&peer.url()).await?, Borrower(0)).await?;

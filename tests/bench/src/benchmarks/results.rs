@@ -20,7 +20,7 @@ use interlock_wire::v1::reports_client::ReportsClient;
 use tonic::transport::Channel;
 
 use crate::benchmarks::loans::LoanReports;
-use crate::harness::api::connect;
+use crate::harness::api::Link;
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::Caller as _;
 use crate::harness::measurement::{Case, Schedule};
@@ -55,13 +55,13 @@ impl Results {
         let (node, floor) = self.start(1).await?;
         let set_up = Row::of("set-up", begun.elapsed().as_secs_f64(), "s");
 
-        let channel = connect(&node.url()).await?;
+        let link = node.socket.link().await?;
         let expected = self.expected();
         let mut during = Vec::new();
         let report = Case::repeating(async || {
-            let fetching = tokio::spawn(fetch(channel.clone()));
+            let fetching = tokio::spawn(fetch(link.channel.clone()));
             loop {
-                during.push(timed_write(channel.clone()).await?);
+                during.push(timed_write(link.clone()).await?);
                 if fetching.is_finished() {
                     break;
                 }
@@ -70,7 +70,7 @@ impl Results {
             ensure!(counts == expected, "expected {expected:?}, got {counts:?}");
             Ok(took)
         });
-        let idle = Case::repeating(async || timed_write(channel.clone()).await);
+        let idle = Case::repeating(async || timed_write(link.clone()).await);
         let [report, idle] = schedule.compare([report, idle]).await?;
         let idle = idle.latency("  floor: without a report");
         Ok(vec![
@@ -269,9 +269,9 @@ pub(crate) async fn fetch(channel: Channel) -> anyhow::Result<([u64; 4], Duratio
 }
 
 /// Reports a loan without a grant date, which changes none of those counts.
-async fn timed_write(channel: Channel) -> anyhow::Result<Duration> {
+async fn timed_write(link: Link) -> anyhow::Result<Duration> {
     tokio::time::sleep(WRITE_INTERVAL).await;
     let begun = Instant::now();
-    LoanReports::new(channel, 1).call().await?;
+    LoanReports::new(link, 1).call().await?;
     Ok(begun.elapsed())
 }

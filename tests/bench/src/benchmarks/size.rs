@@ -7,6 +7,7 @@ use clap::Args;
 use interlock_store::{ColumnSizes, measure_columns};
 use interlock_torture::node::Node;
 
+use crate::harness::api::Backend;
 use crate::harness::borrowers::Borrower;
 use crate::harness::cpu::Processes;
 use crate::harness::load::{BATCH, Flags, in_force};
@@ -97,9 +98,9 @@ impl Size {
 impl Input {
     /// One call after the other. Flags have an idempotency key, as those of the client libraries do.
     async fn send(self, node: &Node, count: u64) -> anyhow::Result<()> {
-        let channel = node.connect_to_follow().await?;
+        let link = Backend::register(&node.url()).await?.link().await?;
         let per_call = if self == Self::BatchedFlags { BATCH } else { 1 };
-        let mut flags = Flags::new(channel, per_call);
+        let mut flags = Flags::new(link, per_call);
         for first in (0..count).step_by(usize::try_from(per_call)?) {
             let key = format!("overdue-{}", Borrower(first).case_ref());
             flags

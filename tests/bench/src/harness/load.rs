@@ -16,13 +16,12 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Response, Status, Streaming};
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
-use crate::harness::api::connect;
+use crate::harness::api::{Backend, Link};
 use crate::harness::borrowers::{Applicants, Borrower, MEASURE, check_answer};
 use crate::harness::callers::Caller;
 
@@ -34,43 +33,6 @@ pub(crate) const BATCH_CALLERS: usize = 4;
 pub(crate) const IN_FLIGHT: u64 = 64;
 /// How often a write is sent to a node that is too busy.
 const MAX_ATTEMPTS: usize = 100;
-
-/// A connection to a node, and the token to send on it.
-#[derive(Debug, Clone)]
-pub(crate) struct Link {
-    pub channel: Channel,
-    pub token: Option<MetadataValue<Ascii>>,
-}
-
-impl From<Channel> for Link {
-    fn from(channel: Channel) -> Self {
-        Self {
-            channel,
-            token: None,
-        }
-    }
-}
-
-impl Link {
-    pub(crate) fn with_token(channel: Channel, token: &str) -> anyhow::Result<Self> {
-        let token = Some(format!("Bearer {token}").parse()?);
-        Ok(Self { channel, token })
-    }
-
-    pub(crate) fn request<T>(&self, message: T) -> Request<T> {
-        request(message, self.token.as_ref())
-    }
-}
-
-fn request<T>(message: T, token: Option<&MetadataValue<Ascii>>) -> Request<T> {
-    let mut request = Request::new(message);
-    if let Some(token) = token {
-        request
-            .metadata_mut()
-            .insert("authorization", token.clone());
-    }
-    request
-}
 
 /// Health checks, which cost what the transport costs.
 pub(crate) struct EmptyCalls(HealthClient<Channel>);
@@ -149,16 +111,15 @@ impl Questions {
 /// One `Lookup` call after the other.
 pub(crate) struct Lookups {
     client: PlatformClient<Channel>,
-    token: Option<MetadataValue<Ascii>>,
+    link: Link,
     questions: Questions,
 }
 
 impl Lookups {
     pub(crate) fn new(link: &Link, questions: Questions) -> Self {
-        let Link { channel, token } = link.clone();
         Self {
-            client: PlatformClient::new(channel),
-            token,
+            client: PlatformClient::new(link.channel.clone()),
+            link: link.clone(),
             questions,
         }
     }
@@ -167,10 +128,7 @@ impl Lookups {
 impl Caller for Lookups {
     async fn call(&mut self) -> anyhow::Result<u64> {
         let (question, flagged) = self.questions.next();
-        let answer = self
-            .client
-            .lookup(request(question, self.token.as_ref()))
-            .await?;
+        let answer = self.client.lookup(self.link.request(question)).await?;
         self.questions.check(answer.get_ref(), flagged)
     }
 }
@@ -207,7 +165,7 @@ impl StreamedLookups {
         in_flight: u64,
     ) -> anyhow::Result<Self> {
         let (requests, receiver) = mpsc::channel(usize::try_from(in_flight)?);
-        let stream = request(ReceiverStream::new(receiver), link.token.as_ref());
+        let stream = link.request(ReceiverStream::new(receiver));
         let answers = PlatformClient::new(link.channel.clone())
             .stream_lookup(stream)
             .await?;
@@ -247,7 +205,7 @@ impl Caller for StreamedLookups {
 /// `RaiseFlags` on new borrowers.
 pub(crate) struct Flags {
     client: PlatformClient<Channel>,
-    token: Option<MetadataValue<Ascii>>,
+    link: Link,
     per_call: u64,
     per_borrower: u64,
     /// The borrowers of the last call, and how many flags each has.
@@ -255,11 +213,10 @@ pub(crate) struct Flags {
 }
 
 impl Flags {
-    pub(crate) fn new(link: impl Into<Link>, per_call: u64) -> Self {
-        let Link { channel, token } = link.into();
+    pub(crate) fn new(link: Link, per_call: u64) -> Self {
         Self {
-            client: PlatformClient::new(channel),
-            token,
+            client: PlatformClient::new(link.channel.clone()),
+            link,
             per_call,
             per_borrower: 1,
             flagged: (0..0, 0),
@@ -291,7 +248,7 @@ impl Flags {
                 idempotency_key: idempotency_key.to_owned(),
                 ..Default::default()
             };
-            let request = request(flags, self.token.as_ref());
+            let request = self.link.request(flags);
             if let Some(answer) = attempts
                 .settle(self.client.raise_flags(request).await)
                 .await?
@@ -308,17 +265,17 @@ impl Flags {
         Ok(())
     }
 
-    /// Raises flags at the node at `url` at a steady rate until `work` ends. Returns its result and their number.
+    /// Raises flags at a steady rate until `work` ends. Returns its result and their number.
     ///
     /// They have a thread and a connection of their own, so that `work` never waits for the client to encode them.
     pub(crate) async fn during<T>(
-        url: String,
+        backend: Backend,
         (per_call, per_second): (u64, u32),
         work: impl Future<Output = anyhow::Result<T>>,
     ) -> anyhow::Result<(T, u64)> {
         let (running, mut is_over) = oneshot::channel::<()>();
         let raise = async move {
-            let mut flags = Self::new(connect(&url).await?, per_call);
+            let mut flags = Self::new(backend.link().await?, per_call);
             let begun = Instant::now();
             let mut raised = 0;
             loop {
@@ -349,12 +306,13 @@ impl Caller for Flags {
 }
 
 /// Flags the first `count` borrowers, and waits until the last measure is in force.
-pub(crate) async fn flag_borrowers(channel: Channel, count: u64) -> anyhow::Result<()> {
-    let mut flags = Flags::new(channel.clone(), BATCH);
+pub(crate) async fn flag_borrowers(socket: &str, count: u64) -> anyhow::Result<()> {
+    let link = Backend::register(socket).await?.link().await?;
+    let mut flags = Flags::new(link.clone(), BATCH);
     for first in (0..count).step_by(usize::try_from(BATCH)?) {
         flags.raise(first..count.min(first + BATCH), "").await?;
     }
-    in_force(channel, Borrower(count - 1)).await
+    in_force(link.channel, Borrower(count - 1)).await
 }
 
 /// Looks up each of the first `count` borrowers, which fills the node's cache as use would.
@@ -398,8 +356,7 @@ pub(crate) async fn in_force(channel: Channel, borrower: Borrower) -> anyhow::Re
 pub(crate) struct Applications(ActivitiesClient<Channel>, Link);
 
 impl Applications {
-    pub(crate) fn new(link: impl Into<Link>) -> Self {
-        let link = link.into();
+    pub(crate) fn new(link: Link) -> Self {
         Self(ActivitiesClient::new(link.channel.clone()), link)
     }
 }

@@ -12,16 +12,14 @@ use interlock_test_support::{ports, process, program};
 use interlock_torture::consortium::{Consortium, own_directory, settled};
 use interlock_torture::counter;
 use interlock_torture::node::Node;
-use interlock_wire::v1::access_client::AccessClient;
-use interlock_wire::v1::{CreateTokenRequest, Role};
 use rcgen::{CertificateParams, KeyPair};
-use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
+use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
 use crate::benchmarks::start::first_answer;
-use crate::harness::api::{channels, connect};
+use crate::harness::api::{Backend, Link, connect};
 use crate::harness::callers::{Caller, calling};
 use crate::harness::cpu::Processes;
-use crate::harness::load::{Flags, Link, flag_borrowers, look_up_borrowers};
+use crate::harness::load::{Flags, flag_borrowers, look_up_borrowers};
 use crate::harness::measurement::Case;
 
 /// The notice delay of a node under load. It is near the least that a charter allows, because
@@ -137,8 +135,17 @@ fn found_under(
         // The name that `init` expects. The file may hold a charter or a chain of them.
         std::fs::write(node.home.join("charter.json"), &charter)?;
         std::fs::copy(directory.join("pepper.key"), node.home.join("pepper.key"))?;
+        configure_api(node, "")?;
     }
     Ok(Consortium { nodes })
+}
+
+/// Replaces a node's `[api]` with a Unix socket, tokens and these further keys. 0.6.0 has no tokens by default.
+fn configure_api(node: &Node, keys: &str) -> std::io::Result<()> {
+    let file = node.home.join("node.toml");
+    let config = without_section(&std::fs::read_to_string(&file)?, "[api]");
+    let api = "[api]\nsocket = \"interlock.sock\"\ntokens = \"tokens.toml\"";
+    std::fs::write(file, format!("{config}\n{api}\n{keys}"))
 }
 
 /// Replaces the first line of a TOML text that sets `key`.
@@ -153,8 +160,10 @@ pub(crate) fn set(text: &str, key: &str, value: &str) -> anyhow::Result<String> 
 /// The first node of a running consortium.
 pub(crate) struct OwnNode {
     consortium: Consortium,
-    /// Its API over TCP.
-    pub tcp: Endpoint,
+    /// A backend on its Unix socket.
+    pub socket: Backend,
+    /// The same backend over TCP.
+    pub tcp: Backend,
     process_id: u32,
 }
 
@@ -184,20 +193,17 @@ impl OwnNode {
                 )
             }
         };
-        let file = node.home.join("node.toml");
-        let config = without_section(&std::fs::read_to_string(&file)?, "[api]");
-        let api = format!(
-            "[api]\nsocket = \"interlock.sock\"\nlisten = \"{address}\"\ntokens = \"tokens.toml\"\n{keys}"
-        );
-        std::fs::write(file, format!("{config}\n{api}"))?;
+        configure_api(node, &format!("listen = \"{address}\"\n{keys}"))?;
         consortium.nodes.iter().try_for_each(Node::start)?;
         consortium.connected().await?;
         // A store that is not empty at its first ticks is swept for retention, which is otherwise rare.
         tokio::time::sleep(Duration::from_millis(500)).await;
         let process_id = process_id(node)?;
+        let socket = Backend::register(&node.url()).await?;
         Ok(Self {
             consortium,
-            tcp,
+            tcp: socket.at(tcp),
+            socket,
             process_id,
         })
     }
@@ -233,39 +239,20 @@ impl OwnNode {
         Processes::one(self.process_id)
     }
 
-    /// A channel to its Unix socket for each caller.
-    pub(crate) async fn channels(&self, callers: usize) -> anyhow::Result<Vec<Channel>> {
-        channels(&Endpoint::from_shared(self.url())?, callers).await
-    }
-
     /// A case in which these callers call this node.
     pub(crate) fn case<C: Caller>(&self, callers: impl IntoIterator<Item = C>) -> Case<'static> {
         calling(callers).served_by(self.process())
     }
 
     /// A case in which each link has a caller that raises flags.
-    pub(crate) fn flags(&self, links: &[impl Into<Link> + Clone], per_call: u64) -> Case<'static> {
+    pub(crate) fn flags(&self, links: &[Link], per_call: u64) -> Case<'static> {
         let callers = links.iter().map(|link| Flags::new(link.clone(), per_call));
         self.case(callers).deferring(NOTICE_DELAY)
     }
 
-    /// Creates a backend's token with these roles.
-    pub(crate) async fn token(&self, roles: &[Role]) -> anyhow::Result<String> {
-        let request = CreateTokenRequest {
-            name: "bench".to_owned(),
-            roles: roles.iter().copied().map(i32::from).collect(),
-            backend: true,
-            ..Default::default()
-        };
-        let created = AccessClient::new(connect(&self.url()).await?)
-            .create_token(request)
-            .await?;
-        Ok(created.into_inner().text)
-    }
-
     /// Flags the first `count` borrowers, waits until their measures are in force, and looks each up.
     pub(crate) async fn fill(&self, count: u64) -> anyhow::Result<()> {
-        flag_borrowers(connect(&self.url()).await?, count).await?;
+        flag_borrowers(&self.url(), count).await?;
         self.process().idle().await?;
         let channel = connect(&self.url()).await?;
         let warm_up = async || look_up_borrowers(channel.clone(), count).await;

@@ -10,7 +10,6 @@ use interlock_record::{Span, Time};
 use interlock_test_support::process::{self, Process};
 use interlock_test_support::program;
 use interlock_torture::consortium::settled;
-use interlock_wire::v1::Role;
 use interlock_wire::v1::loans_client::LoansClient;
 use interlock_wire::v1::operator_client::OperatorClient;
 use interlock_wire::v1::stepping_client::SteppingClient;
@@ -20,9 +19,10 @@ use tokio::time::{interval, sleep};
 
 use super::loans::{Loan, LoanSink, Loans};
 use crate::benchmarks::loans::overdue;
+use crate::harness::api::Link;
 use crate::harness::callers::Caller as _;
 use crate::harness::cpu::proc_value;
-use crate::harness::load::{Applications, BATCH_CALLERS, Link};
+use crate::harness::load::{Applications, BATCH_CALLERS};
 use crate::harness::measurement::{Budget, Case, Turn};
 use crate::harness::own_node::{OwnNode, Tcp, found_with_counter};
 
@@ -66,7 +66,6 @@ pub(super) struct NightCost {
 pub(super) struct Lender {
     node: OwnNode,
     program: PathBuf,
-    token: String,
     _counter: Process,
     loans: Loans,
     reports: Reports,
@@ -105,15 +104,12 @@ impl Lender {
         )?;
 
         let node = OwnNode::start(consortium, Tcp::Tls).await?;
-        let token = node
-            .token(&[Role::Flag, Role::Apply, Role::Lookup, Role::Operate])
-            .await?;
-        let online = Link::with_token(node.tcp.connect().await?, &token)?;
+        let online = node.tcp.link().await?;
         let now: SystemTime = timestamp(started_at).try_into()?;
         let year_ago = started_at.minus(Span::from_days(365)).to_string();
         let granted_at = format!("{}T00:00:00Z", &year_ago[..10]).parse()?;
         let reports = Reports {
-            link: Link::with_token(node.tcp.connect().await?, &token)?,
+            link: node.tcp.link().await?,
             shared_since: (sharing == Sharing::Shared).then_some(granted_at),
             list: None,
         };
@@ -121,7 +117,6 @@ impl Lender {
         let this = Self {
             node,
             program: program.canonicalize()?,
-            token,
             _counter: counter,
             loans,
             reports,
@@ -199,7 +194,7 @@ impl Lender {
 
         let mut command = program::command(&self.program);
         command
-            .env("INTERLOCK_TOKEN", &self.token)
+            .env("INTERLOCK_TOKEN", &self.node.tcp.token)
             .args([
                 "loan",
                 "import",

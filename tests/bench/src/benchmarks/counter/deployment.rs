@@ -4,7 +4,6 @@ use std::process::Command;
 
 use interlock_test_support::process::Process;
 use interlock_torture::consortium::settled;
-use interlock_wire::v1::activities_client::ActivitiesClient;
 
 use super::database::Database;
 use super::drawdowns::Drawdowns;
@@ -81,8 +80,8 @@ impl<'a> Deployment<'a> {
         loans: u64,
     ) -> anyhow::Result<Case<'static>> {
         let mut all = Vec::new();
-        for channel in self.node.channels(callers).await? {
-            all.push(Drawdowns::of_new_loans(channel, loans / callers as u64).await?);
+        for link in self.node.socket.links(callers).await? {
+            all.push(Drawdowns::of_new_loans(link, loans / callers as u64).await?);
         }
         Ok(calling(all).served_by(self.servers()))
     }
@@ -97,10 +96,8 @@ impl<'a> Deployment<'a> {
     }
 
     async fn callers(&self, count: usize, device: Device) -> anyhow::Result<Vec<Checks>> {
-        let channels = self.node.channels(count).await?.into_iter();
-        Ok(channels
-            .map(|it| Checks(ActivitiesClient::new(it), device))
-            .collect())
+        let links = self.node.socket.links(count).await?.into_iter();
+        Ok(links.map(|it| Checks(it, device)).collect())
     }
 
     async fn start_counter(&mut self) -> anyhow::Result<()> {

@@ -10,6 +10,7 @@ use interlock_wire::v1::activities_client::ActivitiesClient;
 use tonic::transport::Channel;
 
 use crate::benchmarks::loans::overdue;
+use crate::harness::api::Link;
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::Caller;
 use crate::harness::load::BATCH;
@@ -17,12 +18,13 @@ use crate::harness::load::BATCH;
 /// A caller that checks its own borrowers in turn.
 pub(super) struct Drawdowns {
     client: ActivitiesClient<Channel>,
+    link: Link,
     borrowers: Cycle<Range<u64>>,
 }
 
 impl Drawdowns {
-    pub(super) async fn of_new_loans(channel: Channel, count: u64) -> anyhow::Result<Self> {
-        let mut client = ActivitiesClient::new(channel);
+    pub(super) async fn of_new_loans(link: Link, count: u64) -> anyhow::Result<Self> {
+        let mut client = ActivitiesClient::new(link.channel.clone());
         let borrowers = Borrower::fresh(count.min(BATCH));
         let loans = borrowers.clone().map(Borrower).map(|it| v1::ActivityDraft {
             kind: v1::ActivityKind::Granted.into(),
@@ -32,13 +34,14 @@ impl Drawdowns {
         });
         let activities = loans.collect();
         client
-            .record_activity(v1::RecordActivityRequest {
+            .record_activity(link.request(v1::RecordActivityRequest {
                 activities,
                 ..Default::default()
-            })
+            }))
             .await?;
         Ok(Self {
             client,
+            link,
             borrowers: borrowers.cycle(),
         })
     }
@@ -60,7 +63,7 @@ impl Caller for Drawdowns {
         };
         let counts = self
             .client
-            .check_drawdown(request)
+            .check_drawdown(self.link.request(request))
             .await?
             .into_inner()
             .counts;

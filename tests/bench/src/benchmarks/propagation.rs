@@ -17,7 +17,7 @@ use interlock_wire::v1::watch_decisions_response::Kind;
 use tonic::Streaming;
 use tonic::transport::Channel;
 
-use crate::harness::api::connect;
+use crate::harness::api::{Backend, Link, connect};
 use crate::harness::borrowers::Borrower;
 use crate::harness::callers::calling;
 use crate::harness::floor;
@@ -31,7 +31,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// From a flag's acknowledgement at one node to its decision in every node's journal.
 #[derive(Debug, Args)]
 pub(crate) struct Propagation {
-    /// A node; may be repeated. Flags are raised at the first.
+    /// A node's Unix socket; may be repeated. Flags are raised at the first.
     #[arg(long = "node", value_name = "ADDR", required = true)]
     nodes: Vec<String>,
     /// A directory on the nodes' disk, for the floor.
@@ -65,12 +65,13 @@ impl Propagation {
             );
         }
 
+        let issuer = Backend::register(&self.nodes[0]).await?.link().await?;
         let empty = calling([EmptyCalls::new(nodes[0].channel.clone())]);
         let mut rounds_apart = Vec::new();
         let flags = Case::new(async |budget: Budget| {
             let mut tags = Vec::new();
             let turn = budget
-                .repeat(async || propagate(&mut nodes, &mut tags).await)
+                .repeat(async || propagate(&issuer, &mut nodes, &mut tags).await)
                 .await?;
             rounds_apart.push(Latency::of(in_force_apart(&mut nodes, &tags).await?));
             Ok(turn)
@@ -102,13 +103,17 @@ impl Propagation {
 
 /// Flags a new borrower at the first node, and adds its tag to `tags`. Returns the time from the
 /// acknowledgement until the last node has journaled the decision.
-async fn propagate(nodes: &mut [Node], tags: &mut Vec<Vec<u8>>) -> anyhow::Result<Duration> {
+async fn propagate(
+    issuer: &Link,
+    nodes: &mut [Node],
+    tags: &mut Vec<Vec<u8>>,
+) -> anyhow::Result<Duration> {
     let borrower = Borrower::next();
     let request = v1::RaiseFlagsRequest {
         flags: vec![borrower.flag()],
         ..Default::default()
     };
-    nodes[0].client.raise_flags(request).await?;
+    nodes[0].client.raise_flags(issuer.request(request)).await?;
     let acknowledged = SystemTime::now();
     let tag = nodes[0].tag(borrower.subject()).await?;
     let mut last = UNIX_EPOCH;

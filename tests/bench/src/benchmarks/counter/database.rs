@@ -78,10 +78,11 @@ impl Database {
 
     /// Copies a counter's rows under other keys, which are spread like real ones. No check reads a copy.
     pub(super) async fn multiply(&self, name: &str, factor: u64) -> anyhow::Result<()> {
-        let copy = async |table: &str, columns: &str| {
+        let copy = async |table: &str, columns: &str, condition: &str| {
             let script = include_str!("multiply.sql")
                 .replace(":table", table)
                 .replace(":columns", columns)
+                .replace(":condition", condition)
                 .replace(":factor", &factor.to_string());
             anyhow::Ok(
                 connect(&self.server, name)
@@ -93,15 +94,19 @@ impl Database {
         tokio::try_join!(
             copy(
                 "counter_subjects",
-                "sha256(subject || int4send(n)), version, due_at + n, value"
+                "sha256(subject || int4send(n)), version, due_at + n, value",
+                "true"
             ),
             copy(
                 "counter_index",
-                "overlay(key PLACING sha256(key || int4send(n)) FROM length(key) - 31), value"
+                "overlay(key PLACING sha256(key || int4send(n)) FROM length(key) - 31), value",
+                // Shorter keys are the counter's own bookkeeping, and end in no id.
+                "length(key) > 32"
             ),
             copy(
                 "counter_log",
-                "at - n * 3600000000, member, call, sha256(subject || int4send(n))"
+                "at - n * 3600000000, member, call, sha256(subject || int4send(n))",
+                "true"
             ),
         )?;
         self.vacuum(name)

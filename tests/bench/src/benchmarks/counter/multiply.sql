@@ -15,7 +15,7 @@ BEGIN
     CREATE TEMPORARY TABLE originals ON COMMIT DROP AS TABLE :table;
     TRUNCATE :table;
     EXECUTE drop_indexes;
-    INSERT INTO :table SELECT :columns FROM generate_series(2, :factor) n, originals;
+    INSERT INTO :table SELECT :columns FROM generate_series(2, :factor) n, originals WHERE :condition;
     INSERT INTO :table TABLE originals;
     EXECUTE create_indexes;
 END

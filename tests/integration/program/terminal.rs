@@ -12,13 +12,14 @@ use crate::program::online::ask;
 use crate::program::{ProgramExit, command};
 
 /// The program at a terminal of 80 columns in Shanghai. What it writes to either stream comes from the
-/// terminal's stdout.
+/// terminal's stdout. The terminal closes after five minutes, so a test that waits for it fails instead of hanging.
 pub(crate) fn terminal(words: &[&str]) -> Command {
     let words: Vec<String> = words.iter().map(|word| format!("'{word}'")).collect();
     let program = env!("CARGO_BIN_EXE_interlock");
     let line = format!("stty cols 80 -echo; exec '{program}' {}", words.join(" "));
-    let mut script = Command::new("script");
+    let mut script = Command::new("timeout");
     script
+        .args(["--foreground", "5m", "script"])
         .args(["--quiet", "--return", "--command", &line, "/dev/null"])
         .env("TZ", "Asia/Shanghai")
         .env("LC_ALL", "C")

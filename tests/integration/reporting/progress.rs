@@ -1,6 +1,6 @@
 //! Commands that read the whole store show that they are working, but only on a terminal.
 
-use std::io::{self, BufReader};
+use std::io::{self, BufReader, Write as _};
 use std::process::Command;
 
 use rustix::process::Signal;
@@ -68,4 +68,23 @@ async fn a_recomputation_outlasts_the_timeout() {
     node.signal(Signal::CONT);
     let rest = io::read_to_string(screen).expect("it is text");
     assert!(running.wait().expect("it is our child").success(), "{rest}");
+}
+
+#[tokio::test]
+async fn watch_shows_progress_until_it_has_caught_up() {
+    let consortium = found(&["acme"]).run(1).await;
+    let node = &consortium.nodes[0];
+    let mut running = terminal(&["watch"])
+        .envs([("INTERLOCK_NODE", node.api().as_str()), ("TERM", "xterm")])
+        .spawn()
+        .expect("it starts");
+    let mut screen = BufReader::new(running.stdout.take().expect("it is piped"));
+    wait_until_shown(&mut screen, "catching up");
+    wait_until_shown(&mut screen, "-- caught up");
+
+    let keyboard = running.stdin.as_mut().expect("it is piped");
+    keyboard.write_all(b"\x03").expect("it reads");
+    let rest = io::read_to_string(screen).expect("it is text");
+    assert!(!rest.contains("catching up"), "{rest:?}");
+    assert_eq!(running.wait().expect("it is our child").code(), Some(6));
 }

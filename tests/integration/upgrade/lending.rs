@@ -5,13 +5,12 @@ use std::cell::{Cell, RefCell};
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use anyhow::ensure;
 use futures_util::future::join_all;
 use interlock_node_transport::system::clock::now;
 use interlock_record::{Span, Time};
 use interlock_torture::callers::{is_degraded, is_transient};
 use interlock_torture::consent::{NOTICE, check_request, lookup_request};
-use interlock_torture::consortium::{Consortium, settled};
+use interlock_torture::consortium::Consortium;
 use interlock_torture::node::Node;
 use interlock_wire::timestamp;
 use interlock_wire::v1::activities_client::ActivitiesClient;
@@ -81,6 +80,8 @@ impl Borrower {
 pub(super) struct Lending {
     consortium: Arc<Consortium>,
     started_at: Time,
+    /// How many borrowers have applied for a loan from each member.
+    applicants: [Cell<usize>; MEMBERS.len()],
     /// The borrowers whose last write has been seen at both members.
     book: RefCell<Vec<Borrower>>,
     /// Counts the attempts, which go to a cluster's nodes in turn.
@@ -92,6 +93,7 @@ impl Lending {
         Self {
             consortium: consortium.clone(),
             started_at: now(),
+            applicants: Default::default(),
             book: RefCell::default(),
             attempts: Cell::new(0),
         }
@@ -100,11 +102,9 @@ impl Lending {
     /// Keeps every member lending until `event` is over.
     pub(super) async fn during(&self, event: impl Future<Output = ()>) {
         let is_over = &Cell::new(false);
-        let lenders = join_all((0..MEMBERS.len()).map(|first| async move {
-            let mut number = first;
+        let lenders = join_all((0..MEMBERS.len()).map(|member| async move {
             while !is_over.get() {
-                self.serve(number).await;
-                number += MEMBERS.len();
+                self.serve(member).await;
             }
         }));
         let event = Box::pin(async {
@@ -114,25 +114,10 @@ impl Lending {
         tokio::join!(lenders, event);
     }
 
-    /// Waits until every member has served a borrower who applied after this call. Marked answers do not
-    /// count, so no part can pass by marking all of them.
+    /// Has every member serve a new borrower. Marked answers do not count, so no part can pass by marking
+    /// all of them.
     pub(super) async fn goes_on(&self) {
-        let served = || {
-            let book = self.book.borrow();
-            MEMBERS.map(|member| book.iter().filter(|it| it.lender() == member).count())
-        };
-        let before = served();
-        let has_progressed = async || {
-            let after = served();
-            let is_done = before
-                .iter()
-                .zip(after)
-                .all(|(before, after)| after >= before + 2);
-            ensure!(is_done, "{before:?}, then {after:?}");
-            Ok(())
-        };
-        let progress = settled("every member lends", has_progressed).await;
-        progress.expect("the load goes on");
+        join_all((0..MEMBERS.len()).map(|member| self.serve(member))).await;
     }
 
     /// Asks about every borrower again.
@@ -143,7 +128,10 @@ impl Lending {
         }
     }
 
-    async fn serve(&self, number: usize) {
+    /// Serves the next borrower of the member with this index.
+    async fn serve(&self, member: usize) {
+        let applicants = &self.applicants[member];
+        let number = member + MEMBERS.len() * applicants.replace(applicants.get() + 1);
         let borrower = Borrower {
             number,
             status: None,
@@ -160,7 +148,7 @@ impl Lending {
         self.book.borrow_mut().push(borrower);
 
         // This one was probably served before the latest restart.
-        let earlier = self.book.borrow()[number / 4];
+        let earlier = self.book.borrow()[self.book.borrow().len() / 4];
         self.audit(earlier).await;
     }
 

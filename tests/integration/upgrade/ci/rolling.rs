@@ -1,7 +1,8 @@
 //! A consortium that the last release has founded is upgraded one process at a time, with no file edited.
 //!
-//! Meanwhile, the torture test's callers raise, withdraw and repeat flags at every node, and follow its
-//! decisions and its journal. [`Lending`] adds applications, loans and look-ups.
+//! [`Lending`] makes applications, loans and look-ups between the steps. Under load, it also does so during
+//! them, while the torture test's callers raise, withdraw and repeat flags at every node, and follow its
+//! decisions and its journal.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -22,42 +23,19 @@ use crate::upgrade::released_callers::{assert_clients_work, assert_commands_work
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the released program, PostgreSQL, HAProxy, OpenSSL, Python and Java"]
-async fn a_cluster_and_a_counter_are_upgraded_under_load_and_serve_released_callers() {
+async fn a_cluster_and_a_counter_are_upgraded_and_serve_released_callers() {
     let Some(released) = NEWEST_RELEASE.program() else {
         return;
     };
-    let _turn = crate::torture::ONE_CLUSTER.lock().await;
     let mut deployment = Box::pin(Deployment::start(&released, Layout::Recommended)).await;
     let token = create_token(&deployment);
     let files = deployment.files();
     assert_night_is_imported(&deployment, &released, 4);
 
-    let lending = Box::pin(under_load(&mut deployment, async |deployment, lending| {
-        deployment.upgrade_node("bolt").await;
-        lending.goes_on().await;
-
-        // Each version leads the other, and then continues from what the other has written.
-        deployment.upgrade_node("b").await;
-        for leader in ["a", "b", "c"] {
-            deployment.hand_over_to(leader).await;
-            lending.goes_on().await;
-        }
-        for node in ["c", "a"] {
-            deployment.upgrade_node(node).await;
-            lending.goes_on().await;
-        }
-
-        // The released counter returns copies only for a request with `keeps_copies`.
-        has_copies(deployment).await;
-        deployment.lose_counter_database(&released).await;
-        lending.audit_all().await;
-
-        upgrade_counter(deployment, lending).await;
-
-        assert_draft_spreads(deployment, "coil", ["a", "bolt"]).await;
-        deployment.upgrade_node("coil").await;
-    }))
-    .await;
+    let lending = Lending::new(&deployment.consortium);
+    lending.goes_on().await;
+    Box::pin(upgrade_recommended(&mut deployment, &lending, &released)).await;
+    lending.goes_on().await;
 
     assert_night_is_imported(&deployment, &released, 3);
     assert_night_is_imported(&deployment, Path::new(PROGRAM), 2);
@@ -65,6 +43,23 @@ async fn a_cluster_and_a_counter_are_upgraded_under_load_and_serve_released_call
     assert_clients_work(&deployment, &token);
     Box::pin(assert_counter_recovers(&mut deployment, &lending)).await;
     assert_eq!(deployment.files(), files);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the released program, PostgreSQL and HAProxy: runs in `scripts/test full`"]
+async fn a_cluster_and_a_counter_are_upgraded_under_load() {
+    let Some(released) = NEWEST_RELEASE.program() else {
+        return;
+    };
+    let _turn = crate::torture::ONE_CLUSTER.lock().await;
+    let mut deployment = Box::pin(Deployment::start(&released, Layout::Recommended)).await;
+
+    let lending = Box::pin(under_load(&mut deployment, async |deployment, lending| {
+        Box::pin(upgrade_recommended(deployment, lending, &released)).await;
+    }))
+    .await;
+
+    Box::pin(assert_counter_recovers(&mut deployment, &lending)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -119,6 +114,33 @@ async fn under_load(
     }
     lending.audit_all().await;
     lending
+}
+
+/// Upgrades every process of [`Layout::Recommended`], and lends between the steps.
+async fn upgrade_recommended(deployment: &mut Deployment, lending: &Lending, released: &Path) {
+    deployment.upgrade_node("bolt").await;
+    lending.goes_on().await;
+
+    // Each version leads the other, and then continues from what the other has written.
+    deployment.upgrade_node("b").await;
+    for leader in ["a", "b", "c"] {
+        deployment.hand_over_to(leader).await;
+        lending.goes_on().await;
+    }
+    for node in ["c", "a"] {
+        deployment.upgrade_node(node).await;
+        lending.goes_on().await;
+    }
+
+    // The released counter returns copies only for a request with `keeps_copies`.
+    has_copies(deployment).await;
+    deployment.lose_counter_database(released).await;
+    lending.audit_all().await;
+
+    upgrade_counter(deployment, lending).await;
+
+    assert_draft_spreads(deployment, "coil", ["a", "bolt"]).await;
+    deployment.upgrade_node("coil").await;
 }
 
 /// Upgrades the instances in turn, so both versions share the database for a while.

@@ -48,7 +48,7 @@ mod ci {
     }
 
     #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL: runs in `scripts/test ci`"]
+    #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn on_a_cluster() {
         // This seed has every kind of disruption.
         super::check_seeds(super::target().with_siblings(), || vec![0]).await;

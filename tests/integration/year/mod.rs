@@ -28,9 +28,14 @@ const DAYS: u16 = 365;
 const START: &str = "2090-01-01T01:00:00Z";
 const UNTIL_NIGHT: Span = Span::from_secs(14 * 3_600);
 
-#[tokio::test(flavor = "multi_thread")]
-async fn the_stories_hold_with_a_report_every_tenth_night() {
-    Box::pin(play(10, CounterDatabase::in_memory(), None)).await;
+mod ci {
+    use super::{CounterDatabase, play};
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slow: runs in `scripts/test ci`"]
+    async fn the_stories_hold_with_a_report_every_tenth_night() {
+        Box::pin(play(10, CounterDatabase::in_memory(), None)).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -48,7 +48,7 @@ mod ci {
     use super::{DatabaseFault, NodeFault, run};
 
     #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "needs PostgreSQL"]
+    #[ignore = "needs PostgreSQL: runs in `scripts/test full`"]
     async fn counts_heal_after_each_kind_of_fault() {
         Box::pin(run(
             &[0],
